@@ -1,0 +1,121 @@
+package io.lograft.broker.queue;
+
+import io.lograft.record.DecodedRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Takes dead records through three steps: they are stored as dying with a sequence, written to their topic in the order
+ * of the sequences, and stored as done. A crash at any step repeats a write that the topic recognises.
+ */
+final class DeadLetters {
+    private static final int LETTERS_BYTES_MAX = 256 << 10;
+
+    private final QueueLog log;
+    private final Unfinished unfinished;
+    private final Supplier<QueuePolicy> policy;
+
+    /** By the number of a change, the last sequence that it gave out. */
+    private final NavigableMap<Long, Long> unstored = new TreeMap<>();
+
+    long lastSequence;
+    private long lastStoredSequence;
+
+    DeadLetters(QueueLog log, Unfinished unfinished, Supplier<QueuePolicy> policy, long lastSequence) {
+        this.log = log;
+        this.unfinished = unfinished;
+        this.policy = policy;
+        this.lastSequence = lastSequence;
+        this.lastStoredSequence = lastSequence;
+    }
+
+    /** For a record that has just left its lease. */
+    void kill(OpenRecord record) {
+        if (policy.get().deadLetterTopic().isEmpty()) {
+            bury(record);
+        } else if (record.offset < log.startOffset()) {
+            unfinished.expire(record);
+        } else {
+            number(record);
+            unfinished.giveBack(record);
+        }
+    }
+
+    private void number(OpenRecord record) {
+        record.sequence = ++lastSequence;
+        unstored.put(unfinished.changes.current(), lastSequence);
+        unfinished.changes.settled(record.offset);
+    }
+
+    private void bury(OpenRecord record) {
+        unfinished.deadCount++;
+        unfinished.finish(record);
+    }
+
+    void noteStored() {
+        while (!unstored.isEmpty() && unfinished.changes.isStored(unstored.firstKey())) {
+            lastStoredSequence = unstored.pollFirstEntry().getValue();
+        }
+    }
+
+    /** The next letters to write: consecutive sequences, of records in one batch. */
+    List<DeadLetter> next(int countMax) {
+        while (!unfinished.dying.isEmpty() && unfinished.dying.firstKey() <= lastStoredSequence) {
+            OpenRecord first = unfinished.dying.firstEntry().getValue();
+            if (policy.get().deadLetterTopic().isEmpty()) {
+                bury(first);
+                continue;
+            }
+            QueueBatch batch = log.batchAt(first.offset).orElse(null);
+            if (batch == null) {
+                break;
+            }
+            if (batch.contains(first.offset)) {
+                return lettersFrom(first.sequence, batch, countMax);
+            }
+            // Compaction has removed it, so there is nothing to write.
+            bury(first);
+        }
+        return List.of();
+    }
+
+    private List<DeadLetter> lettersFrom(long sequence, QueueBatch batch, int countMax) {
+        List<OpenRecord> chosen = new ArrayList<>();
+        for (OpenRecord record : unfinished.dying.headMap(lastStoredSequence, true).values()) {
+            if (chosen.size() == countMax || record.sequence != sequence + chosen.size() || !batch.contains(record.offset)) {
+                break;
+            }
+            chosen.add(record);
+        }
+        Map<Long, DecodedRecord> contents =
+                batch.records(chosen.stream().map(record -> record.offset).collect(Collectors.toSet()));
+        List<DeadLetter> letters = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < chosen.size() && bytes < LETTERS_BYTES_MAX; i++) {
+            OpenRecord record = chosen.get(i);
+            Optional<DecodedRecord> content = Optional.ofNullable(contents.get(record.offset));
+            letters.add(new DeadLetter(record.sequence, record.offset, record.attempts, record.reason, content));
+            bytes += content.map(DecodedRecord::valueSizeBytes).orElse(0);
+        }
+        return letters;
+    }
+
+    void written(long lastWritten) {
+        List.copyOf(unfinished.dying.headMap(lastWritten, true).values()).forEach(this::bury);
+    }
+
+    /** Gives a new sequence to a letter whose own the topic has passed without it. */
+    void renumber(long sequence) {
+        OpenRecord record = unfinished.dying.remove(sequence);
+        if (record != null) {
+            number(record);
+            unfinished.dying.put(record.sequence, record);
+        }
+    }
+}

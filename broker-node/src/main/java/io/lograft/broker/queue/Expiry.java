@@ -1,0 +1,49 @@
+package io.lograft.broker.queue;
+
+/**
+ * Counts the unfinished records that the log start has passed. A leased one is left to its worker, who has its bytes,
+ * and is counted only if it comes back.
+ */
+final class Expiry {
+    private final Unfinished unfinished;
+    private final LogScan scan;
+    private long doneBelow;
+
+    Expiry(Unfinished unfinished, LogScan scan) {
+        this.unfinished = unfinished;
+        this.scan = scan;
+    }
+
+    /** Returns false if it has to go on after the next write. */
+    boolean advanceTo(long logStartOffset) {
+        if (logStartOffset <= doneBelow) {
+            return true;
+        }
+        OpenRecords records = unfinished.records;
+        for (OpenRecord record = records.from(0);
+                record != null && record.offset < logStartOffset;
+                record = records.from(record.offset + 1)) {
+            if (record.state != OpenRecord.State.LEASED) {
+                unfinished.expire(record);
+            }
+        }
+        if (scan.next < logStartOffset) {
+            unfinished.expiredCount += logStartOffset - scan.next;
+            scan.next = logStartOffset;
+            scan.lastEpoch = -1;
+            unfinished.changes.await();
+        }
+        for (KeyLane lane = unfinished.lanes.furthestBehind();
+                lane != null && lane.searchFrom < logStartOffset;
+                lane = unfinished.lanes.furthestBehind()) {
+            if (unfinished.changes.isFull()) {
+                return false;
+            }
+            lane.isCut = true;
+            unfinished.changes.scanned(lane.behindFrom);
+            scan.searched(lane, logStartOffset);
+        }
+        doneBelow = logStartOffset;
+        return true;
+    }
+}

@@ -1,0 +1,34 @@
+package io.lograft.broker.queue;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Hashes keys with 64-bit FNV-1a. The hashes are stored, so they must be the same on every broker and in every version.
+ * Two keys with one hash count as one key, which keeps the order of both.
+ */
+final class KeyHashes {
+    /** Stands for the key of a record that was not decoded. */
+    static final long UNKNOWN = 0;
+
+    static final long NO_KEY = 1;
+
+    private KeyHashes() {}
+
+    static long of(byte[] bytes, int position, int size) {
+        long hash = 0xcbf29ce484222325L;
+        for (int i = position; i < position + size; i++) {
+            hash = (hash ^ (bytes[i] & 0xff)) * 0x100000001b3L;
+        }
+        return isKey(hash) ? hash : hash + 2;
+    }
+
+    static long of(ByteBuffer key) {
+        byte[] bytes = new byte[key.remaining()];
+        key.duplicate().get(bytes);
+        return of(bytes, 0, bytes.length);
+    }
+
+    static boolean isKey(long hash) {
+        return hash != UNKNOWN && hash != NO_KEY;
+    }
+}

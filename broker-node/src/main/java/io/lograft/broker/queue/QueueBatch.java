@@ -1,0 +1,156 @@
+package io.lograft.broker.queue;
+
+import io.lograft.record.BatchHeader;
+import io.lograft.record.DecodedRecord;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import io.lograft.record.RecordHeader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A batch of the log, with the offsets, keys and due times of its records. It is decoded at most once, and only if more
+ * than its header is needed. Markers and aborted batches have no records here.
+ */
+public final class QueueBatch {
+    private static final int TIME_DIGITS_MAX = 18;
+
+    private final RecordBatch batch;
+    private final BatchHeader header;
+    private int count;
+
+    /** Null until the batch is decoded. */
+    private int[] offsetDeltas;
+
+    private long[] keyHashes;
+
+    /** Null if no record has a due time. */
+    private long[] dueTimesMs;
+
+    private QueueBatch(RecordBatch batch, int count) {
+        this.batch = batch;
+        this.header = batch.header();
+        this.count = count;
+    }
+
+    public static QueueBatch of(RecordBatch batch) {
+        return new QueueBatch(batch, batch.header().isControl() ? 0 : batch.recordCount());
+    }
+
+    public static QueueBatch aborted(RecordBatch batch) {
+        return new QueueBatch(batch, 0);
+    }
+
+    public BatchHeader header() {
+        return header;
+    }
+
+    ByteBuffer bytes() {
+        return batch.bytes();
+    }
+
+    int count() {
+        if (count > 0 && !isDense()) {
+            decode();
+        }
+        return count;
+    }
+
+    private boolean isDense() {
+        return count - 1 == header.lastOffsetDelta();
+    }
+
+    /** The index of the first record at the offset or later; {@link #count} if there is none. */
+    int indexFrom(long offset) {
+        long delta = Math.max(0, offset - header.baseOffset());
+        if (count() == 0 || isDense() || delta > header.lastOffsetDelta()) {
+            return (int) Math.min(delta, count);
+        }
+        int found = Arrays.binarySearch(offsetDeltas, 0, count, (int) delta);
+        return found >= 0 ? found : -found - 1;
+    }
+
+    long offset(int index) {
+        return header.baseOffset() + (isDense() ? index : offsetDeltas[index]);
+    }
+
+    boolean contains(long offset) {
+        int index = indexFrom(offset);
+        return index < count && offset(index) == offset;
+    }
+
+    long keyHash(int index) {
+        decode();
+        return keyHashes[index];
+    }
+
+    /** 0 if the record has no delay. */
+    long dueMs(int index) {
+        decode();
+        return dueTimesMs == null ? 0 : dueTimesMs[index];
+    }
+
+    /** Decodes the batch again, and so is only for dead letters and explanations. */
+    Map<Long, DecodedRecord> records(Set<Long> offsets) {
+        Map<Long, DecodedRecord> found = new HashMap<>();
+        RecordCursor cursor = batch.records();
+        while (found.size() < offsets.size() && cursor.advance()) {
+            if (offsets.contains(cursor.record().offset())) {
+                found.put(cursor.record().offset(), cursor.record());
+            }
+        }
+        return found;
+    }
+
+    private void decode() {
+        if (offsetDeltas != null) {
+            return;
+        }
+        offsetDeltas = new int[count];
+        keyHashes = new long[count];
+        RecordCursor cursor = batch.records();
+        int index = 0;
+        for (; index < count && cursor.advance(); index++) {
+            DecodedRecord record = cursor.record();
+            offsetDeltas[index] = (int) (record.offset() - header.baseOffset());
+            keyHashes[index] = record.hasKey()
+                    ? KeyHashes.of(record.array(), record.keyPosition(), record.keySizeBytes())
+                    : KeyHashes.NO_KEY;
+            long dueMs = record.headerCount() == 0 ? 0 : deliverAt(record.headers());
+            if (dueMs > 0) {
+                dueTimesMs = dueTimesMs == null ? new long[count] : dueTimesMs;
+                dueTimesMs[index] = dueMs;
+            }
+        }
+        // Records that cannot be decoded are delivered without a key, so that they fail where someone sees it.
+        for (; index < count; index++) {
+            offsetDeltas[index] = index == 0 ? 0 : offsetDeltas[index - 1] + 1;
+            keyHashes[index] = KeyHashes.NO_KEY;
+        }
+    }
+
+    /** The last header of the name counts. One that is not a number means no delay. */
+    private static long deliverAt(List<RecordHeader> headers) {
+        for (RecordHeader header : headers.reversed()) {
+            if (header.key().equals(ScanRules.DELIVER_AT_HEADER)) {
+                return header.value() == null || header.value().length > TIME_DIGITS_MAX ? 0 : number(header.value());
+            }
+        }
+        return 0;
+    }
+
+    private static long number(byte[] digits) {
+        long number = 0;
+        for (byte digit : digits) {
+            if (digit < '0' || digit > '9') {
+                return 0;
+            }
+            number = number * 10 + (digit - '0');
+        }
+        return number;
+    }
+}

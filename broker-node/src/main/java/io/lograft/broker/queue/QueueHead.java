@@ -1,0 +1,50 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.Isolation;
+import java.nio.ByteBuffer;
+
+/**
+ * The stored state of a queue's partition, apart from its pages.
+ *
+ * @param next how far the log was scanned
+ * @param lastEpoch the leader epoch of the last batch that was scanned, or -1
+ * @param lastSequence of the dead letters
+ */
+public record QueueHead(
+        long next, int lastEpoch, ScanRules rules, long lastSequence, long deadCount, long expiredCount) {
+    private static final int SIZE_BYTES = 38;
+    private static final int ORDERED = 1;
+    private static final int DELAYS = 2;
+    private static final int COMMITTED = 4;
+
+    /** The head of a queue that begins at this offset. */
+    public static QueueHead at(long offset, ScanRules rules) {
+        return new QueueHead(offset, -1, rules, 0, 0, 0);
+    }
+
+    public byte[] encode() {
+        int flags = (rules.isOrdered() ? ORDERED : 0)
+                | (rules.hasDelays() ? DELAYS : 0)
+                | (rules.isolation() == Isolation.COMMITTED ? COMMITTED : 0);
+        return ByteBuffer.allocate(SIZE_BYTES)
+                .put(PageCodec.VERSION)
+                .put((byte) flags)
+                .putLong(next)
+                .putInt(lastEpoch)
+                .putLong(lastSequence)
+                .putLong(deadCount)
+                .putLong(expiredCount)
+                .array();
+    }
+
+    /** Throws IllegalArgumentException or BufferUnderflowException for bytes that this version did not write. */
+    public static QueueHead decode(ByteBuffer bytes) {
+        PageCodec.checkVersion(bytes);
+        int flags = bytes.get();
+        ScanRules rules = new ScanRules(
+                (flags & ORDERED) != 0,
+                (flags & DELAYS) != 0,
+                (flags & COMMITTED) != 0 ? Isolation.COMMITTED : Isolation.UNCOMMITTED);
+        return new QueueHead(bytes.getLong(), bytes.getInt(), rules, bytes.getLong(), bytes.getLong(), bytes.getLong());
+    }
+}

@@ -1,0 +1,22 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.Isolation;
+import java.util.Optional;
+
+/** The port by which a {@link QueuePartition} reads its partition. No call waits. */
+public interface QueueLog {
+
+    /** Sets the level for all further calls. */
+    void isolate(Isolation isolation);
+
+    long startOffset();
+
+    /** The high watermark, or the last stable offset. */
+    long endOffset();
+
+    /**
+     * The first batch that ends at the offset or later. No record lies between the offset and that batch. Empty if the
+     * offset is outside the log or cannot be read yet.
+     */
+    Optional<QueueBatch> batchAt(long offset);
+}

@@ -1,0 +1,219 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueueBatch;
+import io.lograft.broker.queue.QueueLog;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadStart;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import io.lograft.record.BatchReader;
+import io.lograft.record.RecordBatch;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A partition's log for its queue. It keeps the batches that were read last, so that a batch is read and decoded once
+ * however many workers share it.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class CachedLog implements QueueLog {
+    private static final int SEQUENTIAL_READ_BYTES = 512 << 10;
+
+    /** A retry needs one batch. */
+    private static final int SINGLE_READ_BYTES = 16 << 10;
+
+    private static final int CACHED_BYTES_MAX = 8 << 20;
+    private static final int ENTRY_BYTES = 256;
+    private static final int DECODED_RECORD_BYTES = 20;
+    private static final long AGAIN_AFTER_MS = 1_000;
+    private static final long IDLE_MS = 2_000;
+    private static final ReadBuffers BUFFERS = ReadBuffers.unpooled();
+
+    /** No record lies between {@code from} and the batch. */
+    private record Entry(long from, QueueBatch batch) {
+        long lastOffset() {
+            return batch.header().lastOffset();
+        }
+
+        long sizeBytes() {
+            return ENTRY_BYTES + batch.header().sizeBytes() + (long) DECODED_RECORD_BYTES * batch.header().recordCount();
+        }
+    }
+
+    private final QueueContext context;
+    private final PartitionRuntime partition;
+    private final int leaderEpoch;
+    private final EventLoop loop;
+    private final Runnable wake;
+    private final NavigableMap<Long, Entry> byLastOffset = new TreeMap<>();
+
+    /** The one that was used longest ago first. */
+    private final LinkedHashMap<Long, Entry> byUse = new LinkedHashMap<>();
+
+    private Isolation isolation = Isolation.UNCOMMITTED;
+    private long cachedBytes;
+    private boolean isUsed;
+    private long usedAtMs;
+
+    /** Waits for a slow source at {@code preparingOffset}, or null. */
+    private ReadCursor preparing;
+
+    private long preparingOffset;
+    private String failure = "";
+    private long failedAtMs;
+
+    CachedLog(QueueContext context, PartitionRuntime partition, int leaderEpoch, EventLoop loop, Runnable wake) {
+        this.context = context;
+        this.partition = partition;
+        this.leaderEpoch = leaderEpoch;
+        this.loop = loop;
+        this.wake = wake;
+    }
+
+    @Override
+    public void isolate(Isolation newer) {
+        if (newer != isolation) {
+            isolation = newer;
+            close();
+        }
+    }
+
+    @Override
+    public long startOffset() {
+        return partition.view().logStartOffset();
+    }
+
+    @Override
+    public long endOffset() {
+        ReadView view = partition.view();
+        return isolation == Isolation.COMMITTED ? view.lastStableOffset() : view.highWatermark();
+    }
+
+    @Override
+    public Optional<QueueBatch> batchAt(long offset) {
+        if (offset < startOffset() || offset >= endOffset()) {
+            return Optional.empty();
+        }
+        isUsed = true;
+        return cached(offset).or(() -> {
+            read(offset);
+            return cached(offset);
+        });
+    }
+
+    private Optional<QueueBatch> cached(long offset) {
+        Map.Entry<Long, Entry> found = byLastOffset.ceilingEntry(offset);
+        if (found == null || found.getValue().from() > offset) {
+            return Optional.empty();
+        }
+        byUse.putLast(found.getKey(), found.getValue());
+        return Optional.of(found.getValue().batch());
+    }
+
+    private void read(long offset) {
+        boolean isResting = !failure.isEmpty() && loop.clock().nowMs() < failedAtMs + AGAIN_AFTER_MS;
+        if (isResting || (preparing != null && preparingOffset == offset)) {
+            return;
+        }
+        int bytes = byLastOffset.containsKey(offset - 1) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
+        ReadStart start = new ReadStart(offset, leaderEpoch, -1, ReadStart.Style.REQUEST, isolation);
+        ReadCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
+        List<ByteBuffer> slices = List.of();
+        if (cursor.look()) {
+            ReadCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
+            slices = batches.slices();
+            keep(offset, batches);
+        }
+        if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
+            preparing = cursor;
+            preparingOffset = offset;
+        } else {
+            end(cursor);
+        }
+    }
+
+    private void prepared() {
+        stopPreparing();
+        wake.run();
+    }
+
+    private void stopPreparing() {
+        if (preparing != null) {
+            end(preparing);
+            preparing = null;
+        }
+    }
+
+    /** The queue notices a new leader and a new log start by itself, so only a failed read is remembered. */
+    private void end(ReadCursor cursor) {
+        cursor.close();
+        failure = cursor.refusal()
+                .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR)
+                .map(refused -> "the log cannot be read: " + refused.message())
+                .orElse("");
+        failedAtMs = loop.clock().nowMs();
+    }
+
+    private void keep(long offset, ReadCursor.Batches batches) {
+        evictTo(context.memory().isCacheFull() ? SEQUENTIAL_READ_BYTES : CACHED_BYTES_MAX);
+        long from = offset;
+        for (ByteBuffer slice : batches.slices()) {
+            for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
+                RecordBatch batch = reader.batch();
+                Entry entry = new Entry(
+                        Math.min(from, batch.baseOffset()),
+                        batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
+                Entry replaced = byLastOffset.put(entry.lastOffset(), entry);
+                byUse.putLast(entry.lastOffset(), entry);
+                count(entry.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes()));
+                from = batch.nextOffset();
+            }
+        }
+    }
+
+    private void evictTo(long bytes) {
+        while (cachedBytes > bytes) {
+            Entry oldest = byUse.pollFirstEntry().getValue();
+            byLastOffset.remove(oldest.lastOffset());
+            count(-oldest.sizeBytes());
+        }
+    }
+
+    private void count(long changeBytes) {
+        cachedBytes += changeBytes;
+        context.memory().countCached(changeBytes);
+    }
+
+    /** Gives back the memory of a log that is not read. Also gives up a read that waits for too long, to begin anew. */
+    void tick(long nowMs) {
+        if (isUsed) {
+            isUsed = false;
+            usedAtMs = nowMs;
+        } else if (nowMs - usedAtMs >= IDLE_MS) {
+            evictTo(0);
+        }
+        if (preparing != null && nowMs - failedAtMs >= AGAIN_AFTER_MS) {
+            stopPreparing();
+        }
+    }
+
+    /** Why the last read failed; empty if it did not. */
+    String obstacle() {
+        return failure;
+    }
+
+    void close() {
+        stopPreparing();
+        evictTo(0);
+    }
+}

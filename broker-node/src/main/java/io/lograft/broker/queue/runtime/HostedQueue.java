@@ -1,0 +1,161 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * One queue on this broker: the partitions that it leads, and the workers that wait for them. Whatever happens asks for a
+ * round, and one round follows all events of a turn of the loop, so that a busy queue batches its writes.
+ *
+ * <p>Owned by: the queue's loop, but for {@link #wake}.
+ */
+final class HostedQueue {
+    /** Also bounds how late a jump of the wall clock is noticed. */
+    private static final long ROUND_MS_MAX = 1_000;
+
+    private final QueueContext context;
+    private final String name;
+    private final EventLoop loop;
+    private final Consumer<HostedQueue> unused;
+    private final Map<PartitionId, LedPartition> partitions = new LinkedHashMap<>();
+    private final WaitingWorkers waiting;
+    private final AtomicBoolean isRoundAsked = new AtomicBoolean();
+    private ClusterImage policyImage;
+    private QueuePolicy policy;
+    private long timerDueMs = Long.MAX_VALUE;
+
+    /** {@code unused} is told when it has neither partitions nor workers that wait. */
+    HostedQueue(QueueContext context, String name, EventLoop loop, Consumer<HostedQueue> unused) {
+        this.context = context;
+        this.name = name;
+        this.loop = loop;
+        this.unused = unused;
+        this.waiting = new WaitingWorkers(this, loop);
+    }
+
+    String name() {
+        return name;
+    }
+
+    WaitingWorkers waiting() {
+        return waiting;
+    }
+
+    QueueTime time() {
+        return new QueueTime(loop.clock().nowMs(), loop.clock().wallMs());
+    }
+
+    QueuePolicy policy() {
+        ClusterImage image = context.image().get();
+        if (image != policyImage) {
+            policy = context.settings().policy(image, name);
+            policyImage = image;
+        }
+        return policy;
+    }
+
+    /** The partition, if this broker leads it; otherwise tells why not. */
+    Optional<LedPartition> find(PartitionId id, Consumer<LedPartition.Refusal> refused) {
+        LedPartition known = partitions.get(id);
+        if (known != null && !known.isOver()) {
+            return Optional.of(known);
+        }
+        PartitionRuntime replica = context.local().intakes().partitions().find(id).orElse(null);
+        ReadView view = replica == null ? null : replica.view();
+        if (view == null || !view.isLeader()) {
+            Leaderships.Absence absence = context.local().intakes().leaderships().absence(id);
+            refused.accept(new LedPartition.Refusal(absence.code(), absence.message()));
+            return Optional.empty();
+        }
+        LedPartition made = new LedPartition(new Leadership(context, name, replica, view.leaderEpoch(), loop), this::wake);
+        partitions.put(id, made);
+        return Optional.of(made);
+    }
+
+    /** Runs work on the partition's state once that is loaded. See {@link LedPartition#whenLoaded}. */
+    void withState(
+            PartitionId id,
+            boolean starts,
+            BiConsumer<LoadedPartition, QueueTime> work,
+            Consumer<LedPartition.Refusal> refused) {
+        find(id, refused).ifPresent(partition -> {
+            partition.use(starts, time());
+            partition.whenLoaded(
+                    loaded -> {
+                        QueueTime time = time();
+                        loaded.tick(policy(), time);
+                        work.accept(loaded, time);
+                    },
+                    refused);
+        });
+    }
+
+    void release(WorkerSession worker) {
+        QueueTime time = time();
+        partitions.values().forEach(partition -> partition.current().ifPresent(loaded -> loaded.core.release(worker, time)));
+    }
+
+    /** Drops what is loaded of a partition, as its stored state is replaced. */
+    void drop(PartitionId id) {
+        LedPartition known = partitions.remove(id);
+        if (known != null && !known.isOver()) {
+            known.end(ErrorCode.NOT_LEADER, "it was reset or deleted");
+        }
+    }
+
+    List<QueueMetrics.Sample> samples() {
+        QueueTime time = time();
+        return partitions.values().stream()
+                .filter(partition -> !partition.isOver())
+                .flatMap(partition -> partition.sample(time).stream())
+                .toList();
+    }
+
+    /** Asks for a round. Any thread. */
+    void wake() {
+        if (isRoundAsked.compareAndSet(false, true)) {
+            loop.execute(this::round);
+        }
+    }
+
+    private void round() {
+        isRoundAsked.set(false);
+        QueueTime time = time();
+        partitions.values().removeIf(LedPartition::isOver);
+        partitions.values().forEach(partition -> partition.current().ifPresent(loaded -> loaded.tick(policy(), time)));
+        long nextInMs = Math.min(ROUND_MS_MAX, waiting.serve(time));
+        for (LedPartition partition : partitions.values()) {
+            if (partition.current().isPresent()) {
+                nextInMs = Math.min(nextInMs, partition.current().get().flush(policy(), time));
+                partition.unloadIfIdle(time);
+            }
+        }
+        if (partitions.isEmpty() && waiting.isEmpty()) {
+            unused.accept(this);
+        } else if (time.nowMs() + nextInMs < timerDueMs) {
+            long dueMs = time.nowMs() + nextInMs;
+            timerDueMs = dueMs;
+            loop.schedule(nextInMs, () -> timerFired(dueMs));
+        }
+    }
+
+    private void timerFired(long dueMs) {
+        if (dueMs == timerDueMs) {
+            timerDueMs = Long.MAX_VALUE;
+            wake();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.QueuePartition;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.model.ErrorCode;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A {@link QueuePartition} with the parts that carry out its decisions.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class LoadedPartition {
+    /** How long a new leader leases nothing, so that workers can reclaim what they hold. */
+    private static final long RECLAIM_MS = 1_000;
+
+    final QueuePartition core;
+    final StateWriter writer;
+    private final QueueMemory memory;
+    private final CachedLog log;
+    private final DeadLetterWriter deadLetters;
+    private final long leasesFromMs;
+    private int countedRecords;
+
+    /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
+    LoadedPartition(
+            Leadership leadership, StateLoading.Loaded loaded, QueuePolicy policy, Runnable wake, Consumer<String> fenced) {
+        memory = leadership.context.memory();
+        log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);
+        core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
+        core.cutAt(loaded.cutOffset());
+        writer = new StateWriter(leadership, core, loaded.stored(), wake, fenced);
+        deadLetters = new DeadLetterWriter(leadership, core, loaded.stored().getIncarnation(), wake);
+        leasesFromMs = leadership.loop.clock().nowMs() + (loaded.isTakenOver() ? RECLAIM_MS : 0);
+    }
+
+    boolean awaitsReclaims(QueueTime time) {
+        return time.nowMs() < leasesFromMs;
+    }
+
+    /** Brings the core up to date, before anything is asked of it. */
+    void tick(QueuePolicy policy, QueueTime time) {
+        core.configure(policy, memory.countRecords(countedRecords, core.openCount()));
+        countedRecords = core.openCount();
+        core.tick(time).forEach((holder, offsets) -> ((WorkerSession) holder).lost(log.partitionId(), offsets));
+    }
+
+    /** Starts the writes that are due, and returns in how many milliseconds there is something to do. */
+    long flush(QueuePolicy policy, QueueTime time) {
+        log.tick(time.nowMs());
+        deadLetters.flush(policy.deadLetterTopic());
+        writer.flush(time.nowMs());
+        return awaitsReclaims(time) ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
+    }
+
+    String obstacle(QueueTime time) {
+        return Stream.of(writer.obstacle(time.nowMs()), log.obstacle(), deadLetters.obstacle())
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    void close(ErrorCode code, String message) {
+        log.close();
+        memory.countRecords(countedRecords, 0);
+        writer.abandon(code, message);
+    }
+}

@@ -1,0 +1,249 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.queue.store.StoreQuestions;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.QueueCoordination;
+import io.lograft.broker.service.QueueWorker;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueueTopicNames;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** All queues of this broker, its part of their store, and its link to the other brokers. Safe for use by several threads. */
+public final class QueueLeaders implements QueueCoordination {
+    /** Well below the largest message between brokers. */
+    static final int DEAD_LETTERS_BYTES_MAX = 12 << 20;
+
+    private static final long DEAD_LETTERS_WITHIN_MS = 5_000;
+    private static final long METRICS_WITHIN_MS = 1_000;
+
+    /**
+     * The cluster, as this broker reaches it.
+     *
+     * @param topic {@code __share_group_state}
+     */
+    public record Cluster(
+            BrokerId self,
+            Supplier<ClusterImage> image,
+            Function<BrokerId, Optional<? extends Channel>> channels,
+            CoordinatorTopic topic) {}
+
+    /**
+     * The parts of this broker.
+     *
+     * @param loops run the queues and their store
+     * @param bytesMax the heap that all queues together may use
+     */
+    public record Local(
+            ProduceIntake.Environment intakes,
+            PartitionReader reader,
+            LeaderOffsets offsets,
+            EventLoopGroup loops,
+            long bytesMax) {}
+
+    private final QueueContext context;
+    private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
+    private final BindableService peerService;
+
+    /** Each entry is used and changed only on the loop of its queue. */
+    private final Map<String, HostedQueue> queues = new ConcurrentHashMap<>();
+
+    /** Before the broker has its first replica. The session must also call {@link #imageChanged}. */
+    public static QueueLeaders attach(Cluster cluster, Local local, QueueSettings settings) {
+        QueueLeaders made = new QueueLeaders(cluster, local, settings);
+        local.intakes().partitions().watch(made.store);
+        return made;
+    }
+
+    private QueueLeaders(Cluster cluster, Local local, QueueSettings settings) {
+        QueuePeers peers = new QueuePeers(cluster, local.loops().loopFor(0), this::answer);
+        context = new QueueContext(cluster.image(), local, settings, peers, new QueueMemory(local.bytesMax()), this::hosted);
+        store = new CoordinatorRuntime<>(
+                StoreQuestions.KIND,
+                (partition, inbox) -> new QueueStateShard(this::isDeleted),
+                local.loops(),
+                () -> true,
+                cluster.image());
+        peerService = new QueuePeerApi(cluster.image(), this::answer);
+    }
+
+    private boolean isDeleted(ByteString topicId, long metadataIndex) {
+        ClusterImage image = context.image().get();
+        return image.index() >= metadataIndex && image.topic(TopicId.fromBytes(topicId.toByteArray())).isEmpty();
+    }
+
+    /** Removes the state of deleted topics. */
+    public void imageChanged(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
+        if (CoordinatorRuntime.concernsTopics(before, now, records)) {
+            store.topicsChanged(QueueStateShard::sweep);
+        }
+    }
+
+    /** The gRPC service that other brokers call. */
+    public BindableService peerService() {
+        return peerService;
+    }
+
+    @Override
+    public QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener) {
+        return new WorkerSession(member, kind, listener, work -> onLoop(queue, work));
+    }
+
+    private EventLoop loopOf(String queue) {
+        return context.local().loops().loopFor(queue.hashCode());
+    }
+
+    private void onLoop(String queue, Consumer<HostedQueue> work) {
+        loopOf(queue).execute(() -> work.accept(hosted(queue)));
+    }
+
+    /** On the queue's loop. A round follows whatever the caller does with it. */
+    private HostedQueue hosted(String name) {
+        HostedQueue queue = queues.computeIfAbsent(
+                name, absent -> new HostedQueue(context, name, loopOf(name), unused -> queues.remove(name, unused)));
+        queue.wake();
+        return queue;
+    }
+
+    @Override
+    public CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command) {
+        return context.peers()
+                .askLeader(QueueMessages.about(queue, partition).setCommand(QueueMessages.message(command)).build())
+                .thenApply(QueueMessages::report);
+    }
+
+    @Override
+    public CompletableFuture<QueueTopics> topics(String queue) {
+        return forget(queue, List.of());
+    }
+
+    private CompletableFuture<QueueTopics> forget(String queue, List<String> topics) {
+        return context.peers()
+                .askStoreAgain(QueueMessages.about(queue).setForget(QueueTopicNames.newBuilder().addAllNames(topics)).build())
+                .thenApply(answer -> new QueueTopics(
+                        QueueMessages.error(answer), answer.getFailure().getMessage(), List.copyOf(answer.getTopicNamesList())));
+    }
+
+    @Override
+    public CompletableFuture<QueueTopics> delete(String queue, Optional<List<String>> topics) {
+        return topics(queue).thenCompose(known -> {
+            List<String> names = known.topics().stream()
+                    .filter(name -> topics.isEmpty() || topics.get().contains(name))
+                    .toList();
+            return names.isEmpty() ? CompletableFuture.completedFuture(known) : delete(queue, names, known);
+        });
+    }
+
+    /** The topics are forgotten last, so that a deletion that failed can be repeated. */
+    private CompletableFuture<QueueTopics> delete(String queue, List<String> names, QueueTopics known) {
+        ClusterImage image = context.image().get();
+        List<CompletableFuture<QueueReport>> reports = names.stream()
+                .flatMap(name -> image.topic(name).stream())
+                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
+                        .mapToObj(partition -> new PartitionId(topic.id(), partition)))
+                .map(partition -> command(queue, partition, new QueueCommand.Delete()))
+                .toList();
+        return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
+                .thenCompose(done -> reports.stream()
+                        .map(CompletableFuture::join)
+                        .filter(report -> report.error() != ErrorCode.NONE)
+                        .findFirst()
+                        .map(failed -> CompletableFuture.completedFuture(
+                                new QueueTopics(failed.error(), failed.message(), known.topics())))
+                        .orElseGet(() -> forget(queue, names)
+                                .thenApply(left -> new QueueTopics(left.error(), left.message(), known.topics()))));
+    }
+
+    @Override
+    public QueuePolicy policy(String queue) {
+        return context.settings().policy(context.image().get(), queue);
+    }
+
+    @Override
+    public <T> T setting(String queue, Setting<T> setting) {
+        return context.settings().of(context.image().get(), queue, setting);
+    }
+
+    /** In the text format of Prometheus. A queue whose loop is busy for too long is left out. */
+    public CompletableFuture<String> metrics() {
+        List<CompletableFuture<List<QueueMetrics.Sample>>> parts = new ArrayList<>();
+        for (String name : new TreeSet<>(queues.keySet())) {
+            CompletableFuture<List<QueueMetrics.Sample>> part = new CompletableFuture<>();
+            onLoop(name, queue -> part.complete(queue.samples()));
+            parts.add(part.completeOnTimeout(List.of(), METRICS_WITHIN_MS, TimeUnit.MILLISECONDS));
+        }
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(done -> QueueMetrics.text(parts.stream().flatMap(part -> part.join().stream()).toList()));
+    }
+
+    /** Answers a question of this broker or another. */
+    private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest request) {
+        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
+        if (request.hasDeadLetters()) {
+            appendDeadLetters(request, answer);
+        } else if (request.hasCommand()) {
+            QueueMessages.command(request.getCommand()).ifPresentOrElse(
+                    command -> onLoop(request.getQueue(), queue -> new LeaderCommands(
+                                    queue,
+                                    QueueMessages.partition(request),
+                                    report -> answer.complete(QueueMessages.message(report)))
+                            .run(command)),
+                    () -> answer.complete(QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
+        } else {
+            return store.handleAsOfNow(request, new CompletableFuture<>());
+        }
+        return answer;
+    }
+
+    private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
+        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+                QueueMessages.partition(request),
+                ByteBuffer.wrap(request.getDeadLetters().toByteArray()),
+                RequiredAcks.ALL,
+                DEAD_LETTERS_WITHIN_MS,
+                -1,
+                SentSequences.NONE,
+                Optional.empty());
+        new ProduceIntake(context.local().intakes(), request.getPartition(), () -> {})
+                .accept(batch, (outcome, timeMs) -> answer.complete(
+                        outcome instanceof ProduceOutcome.Refused refused
+                                ? QueueMessages.refusal(refused.code(), refused.message())
+                                : AskAboutQueueResponse.getDefaultInstance()));
+    }
+}

@@ -1,0 +1,38 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.metrics.MetricFamily;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+
+/** The metrics of the queues that this broker has loaded. */
+public final class QueueMetrics {
+    /** One partition of a queue. */
+    record Sample(String queue, TopicPartition partition, QueueStatus status, long oldestAgeMs) {}
+
+    private QueueMetrics() {}
+
+    static String text(List<Sample> samples) {
+        MetricFamily records = new MetricFamily(Metric.QUEUE_RECORDS);
+        MetricFamily oldest = new MetricFamily(Metric.QUEUE_OLDEST_RECORD);
+        MetricFamily dead = new MetricFamily(Metric.QUEUE_DEAD_RECORDS);
+        MetricFamily expired = new MetricFamily(Metric.QUEUE_EXPIRED_RECORDS);
+        for (Sample sample : samples) {
+            String queue = sample.queue();
+            String topic = sample.partition().topic();
+            String partition = Integer.toString(sample.partition().partition());
+            QueueStatus status = sample.status();
+            records.add(status.ready(), queue, topic, partition, "ready");
+            records.add(status.leased(), queue, topic, partition, "leased");
+            records.add(status.waiting(), queue, topic, partition, "waiting");
+            records.add(status.delayed(), queue, topic, partition, "delayed");
+            records.add(status.behind(), queue, topic, partition, "behind");
+            records.add(status.dying(), queue, topic, partition, "dying");
+            oldest.add(sample.oldestAgeMs() / 1_000.0, queue, topic, partition);
+            dead.add(status.dead(), queue, topic, partition);
+            expired.add(status.expired(), queue, topic, partition);
+        }
+        return records.text() + oldest.text() + dead.text() + expired.text();
+    }
+}

@@ -1,0 +1,63 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Isolation;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the settings of a queue: the group's own value, else this broker's, else the default. Immutable. */
+public final class QueueSettings {
+    private final Function<Setting<?>, Optional<String>> ofBroker;
+
+    /** {@code ofBroker} tells the value that the broker started with, if it has one. */
+    public QueueSettings(Function<Setting<?>, Optional<String>> ofBroker) {
+        this.ofBroker = ofBroker;
+    }
+
+    /** This broker's value, or the default. */
+    public <T> T ofBroker(Setting<T> setting) {
+        return setting.read(ofBroker.apply(setting).or(setting::defaultText).orElseThrow());
+    }
+
+    <T> T of(ClusterImage image, String queue, Setting<T> setting) {
+        return setting.ofGroup(image.settings(SettingsOwner.group(queue))).orElseGet(() -> ofBroker(setting));
+    }
+
+    QueuePolicy policy(ClusterImage image, String queue) {
+        boolean isCommitted = of(image, queue, SettingTable.SHARE_ISOLATION).equals("read_committed");
+        return new QueuePolicy(
+                new ScanRules(
+                        of(image, queue, SettingTable.SHARE_ORDER).equals("key"),
+                        of(image, queue, SettingTable.SHARE_DELAYS),
+                        isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED),
+                new QueuePolicy.Retries(
+                        of(image, queue, SettingTable.SHARE_ATTEMPTS),
+                        of(image, queue, SettingTable.SHARE_BACKOFF),
+                        of(image, queue, SettingTable.SHARE_BACKOFF_MAX)),
+                of(image, queue, SettingTable.SHARE_LEASE),
+                of(image, queue, SettingTable.SHARE_RENEWAL),
+                of(image, queue, SettingTable.SHARE_LEASES_MAX),
+                of(image, queue, SettingTable.SHARE_OPEN_MAX),
+                of(image, queue, SettingTable.SHARE_DEAD_LETTER_TOPIC));
+    }
+
+    /** Where the queue starts in a topic. */
+    OffsetQuestion.Position start(ClusterImage image, String queue, long wallMs) {
+        String reset = of(image, queue, SettingTable.SHARE_OFFSET_RESET);
+        return switch (reset) {
+            case "earliest" -> new OffsetQuestion.Position.Earliest();
+            case "latest" -> new OffsetQuestion.Position.Latest();
+            default -> {
+                Duration back = Duration.parse(reset.substring(reset.indexOf(':') + 1));
+                yield new OffsetQuestion.Position.AtOrAfter(Math.max(0, wallMs - back.toMillis()));
+            }
+        };
+    }
+}

@@ -1,0 +1,205 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.queue.QueueHead;
+import io.lograft.broker.queue.ScanRules;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueueLoad;
+import io.lograft.proto.v1.QueuePagesRead;
+import io.lograft.proto.v1.QueueWrite;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Loads the state of a queue's partition, or starts it. The steps:
+ *
+ * <ol>
+ *   <li>Wait until the leader knows the end of its log.
+ *   <li>Load, which fences all former leaders, and read the pages.
+ *   <li>Find where the log has been cut, if there is state. Otherwise find the first offset and store it, so that a
+ *       failover skips nothing.
+ * </ol>
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class StateLoading {
+    private static final long AGAIN_AFTER_MS = 50;
+
+    /** For each step. The first load of a cluster has to wait for the store's topic. */
+    private static final long PATIENCE_MS = 5_000;
+
+    /**
+     * What was loaded.
+     *
+     * @param cutOffset the scanned records from here on are no longer in the log
+     * @param isTakenOver true if a former leader's workers may still hold records
+     */
+    record Loaded(
+            QueueHeadValue stored,
+            QueueHead head,
+            SortedMap<Long, ByteBuffer> pages,
+            long cutOffset,
+            boolean isTakenOver) {}
+
+    /** Gets one call. */
+    interface Outcome {
+        void loaded(Loaded loaded);
+
+        /** There is no state, and none was to be made. */
+        void absent();
+
+        void failed(ErrorCode code, String message);
+    }
+
+    private final Leadership leadership;
+    private final boolean starts;
+    private final Outcome outcome;
+    private final ScanRules rules;
+    private final SortedMap<Long, ByteBuffer> pages = new TreeMap<>();
+    private long endOffset;
+    private AskAboutQueueResponse first;
+
+    StateLoading(Leadership leadership, boolean starts, Outcome outcome) {
+        this.leadership = leadership;
+        this.starts = starts;
+        this.outcome = outcome;
+        this.rules = leadership.context.settings().policy(leadership.image(), leadership.queue).rules();
+    }
+
+    void begin() {
+        find(new OffsetQuestion.Position.Latest(), deadlineMs(), end -> {
+            endOffset = end;
+            QueueLoad.Builder load = QueueLoad.newBuilder()
+                    .setLeaderEpoch(leadership.epoch)
+                    .setMetadataIndex(leadership.image().index())
+                    .setCreates(starts);
+            ask(leadership.question().setLoad(load).build(), deadlineMs(), answer -> {
+                first = answer;
+                pagesRead(answer);
+            });
+        });
+    }
+
+    private void pagesRead(AskAboutQueueResponse answer) {
+        answer.getPagesList().forEach(page -> pages.put(page.getNumber(), page.getContent().asReadOnlyByteBuffer()));
+        if (answer.getHasMorePages()) {
+            QueuePagesRead.Builder read =
+                    QueuePagesRead.newBuilder().setFence(first.getHead().getFence()).setFromPage(pages.lastKey() + 1);
+            ask(leadership.question().setReadPages(read).build(), deadlineMs(), this::pagesRead);
+        } else if (!first.getHead().getState().isEmpty()) {
+            resume();
+        } else if (starts) {
+            start();
+        } else {
+            outcome.absent();
+        }
+    }
+
+    private void resume() {
+        QueueHead head;
+        try {
+            head = QueueHead.decode(first.getHead().getState().asReadOnlyByteBuffer());
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            outcome.failed(ErrorCode.STORAGE_ERROR, "its stored state cannot be decoded: " + malformed);
+            return;
+        }
+        boolean isTakenOver = first.getFormerLeaderEpoch() != leadership.epoch;
+        LongConsumer done = cut -> outcome.loaded(new Loaded(first.getHead(), head, pages, cut, isTakenOver));
+        if (head.lastEpoch() < 0 || head.lastEpoch() >= leadership.epoch) {
+            done.accept(head.next());
+        } else {
+            find(
+                    new OffsetQuestion.Position.EndOfEpoch(head.lastEpoch()),
+                    deadlineMs(),
+                    end -> done.accept(end == OffsetFinding.NONE ? head.next() : end));
+        }
+    }
+
+    private void start() {
+        Optional<AskAboutQueueRequest> enrolment = leadership.enrolment();
+        if (enrolment.isEmpty()) {
+            outcome.failed(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted");
+            return;
+        }
+        ask(enrolment.get(), deadlineMs(), answer -> {
+            PartitionId id = leadership.partition.id();
+            boolean isAddedLater = !answer.getFirstSeen().getTopicId().equals(QueueMessages.bytes(id.topic()))
+                    || id.partition() >= answer.getFirstSeen().getPartitionCount();
+            OffsetQuestion.Position position = isAddedLater
+                    ? new OffsetQuestion.Position.Earliest()
+                    : leadership.context.settings().start(leadership.image(), leadership.queue, leadership.loop.clock().wallMs());
+            // The end as of the first request counts: storing may take a while, and records come meanwhile.
+            if (position instanceof OffsetQuestion.Position.Latest) {
+                storeStart(endOffset);
+            } else {
+                find(position, deadlineMs(), offset -> storeStart(offset == OffsetFinding.NONE ? endOffset : offset));
+            }
+        });
+    }
+
+    private void storeStart(long offset) {
+        QueueHead head = QueueHead.at(offset, leadership.partition.log().epochAt(offset - 1), rules);
+        QueueWrite.Builder write = QueueWrite.newBuilder()
+                .setFence(first.getHead().getFence())
+                .setNumber(1)
+                .setState(ByteString.copyFrom(head.encode()));
+        QueueHeadValue stored = first.getHead().toBuilder().setWriteCount(1).build();
+        ask(
+                leadership.question().setWrite(write).build(),
+                deadlineMs(),
+                answer -> outcome.loaded(new Loaded(stored, head, pages, offset, false)));
+    }
+
+    private long deadlineMs() {
+        return leadership.loop.clock().nowMs() + PATIENCE_MS;
+    }
+
+    private void find(OffsetQuestion.Position position, long deadlineMs, LongConsumer then) {
+        OffsetQuestion question =
+                new OffsetQuestion(leadership.partition.id(), leadership.epoch, position, rules.isolation());
+        leadership.when(leadership.context.local().offsets().find(question), finding -> {
+            switch (finding) {
+                case OffsetFinding.Found found -> then.accept(found.offset());
+                case OffsetFinding.Refused refused -> {
+                    if (!retries(refused.code(), deadlineMs, () -> find(position, deadlineMs, then))) {
+                        outcome.failed(ErrorCode.NOT_LEADER, refused.message());
+                    }
+                }
+            }
+        });
+    }
+
+    private void ask(AskAboutQueueRequest request, long deadlineMs, Consumer<AskAboutQueueResponse> then) {
+        leadership.when(leadership.context.peers().askStore(request), answer -> {
+            ErrorCode code = QueueMessages.error(answer);
+            if (code == ErrorCode.NONE) {
+                then.accept(answer);
+            } else if (code == ErrorCode.FENCED_LEADER_EPOCH) {
+                outcome.failed(ErrorCode.NOT_LEADER, answer.getFailure().getMessage());
+            } else if (!retries(code, deadlineMs, () -> ask(request, deadlineMs, then))) {
+                outcome.failed(
+                        code.isRetriable() ? ErrorCode.COORDINATOR_NOT_AVAILABLE : code,
+                        answer.getFailure().getMessage());
+            }
+        });
+    }
+
+    private boolean retries(ErrorCode code, long deadlineMs, Runnable again) {
+        boolean retries = code.isRetriable() && leadership.loop.clock().nowMs() < deadlineMs;
+        if (retries) {
+            leadership.after(AGAIN_AFTER_MS, again);
+        }
+        return retries;
+    }
+}

@@ -1,0 +1,128 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.lograft.broker.queue.QueuePartition;
+import io.lograft.broker.queue.StateWrite;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueuePage;
+import io.lograft.proto.v1.QueueWrite;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Stores the changes of a queue's partition, one write at a time, and holds the answers that wait for them. A write whose
+ * outcome is not known is sent again as it is.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class StateWriter {
+    private static final long AGAIN_AFTER_MS = 100;
+    private static final long ANSWER_WITHIN_MS = 5_000;
+
+    /** How long the scan's progress may stay unstored if nothing waits for it. */
+    private static final long LAZY_MS = 1_000;
+
+    private record Waiting(long change, long deadlineMs, BiConsumer<ErrorCode, String> answer) {}
+
+    private final Leadership leadership;
+    private final QueuePartition core;
+    private final long fence;
+    private final Runnable progressed;
+    private final Consumer<String> fenced;
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private long writeCount;
+    private boolean isWriting;
+    private long begunAtMs;
+    private String failure = "";
+
+    StateWriter(
+            Leadership leadership,
+            QueuePartition core,
+            QueueHeadValue stored,
+            Runnable progressed,
+            Consumer<String> fenced) {
+        this.leadership = leadership;
+        this.core = core;
+        this.fence = stored.getFence();
+        this.writeCount = stored.getWriteCount();
+        this.progressed = progressed;
+        this.fenced = fenced;
+        this.begunAtMs = leadership.loop.clock().nowMs();
+    }
+
+    /** Answers with NONE once the changes so far are stored, or with the reason why that is not known. */
+    void whenStored(BiConsumer<ErrorCode, String> answer) {
+        if (core.isStored(core.awaitedChange())) {
+            answer.accept(ErrorCode.NONE, "");
+        } else {
+            waiting.add(new Waiting(core.awaitedChange(), leadership.loop.clock().nowMs() + ANSWER_WITHIN_MS, answer));
+        }
+    }
+
+    void flush(long nowMs) {
+        while (!waiting.isEmpty() && waiting.peek().deadlineMs() <= nowMs) {
+            waiting.poll().answer().accept(ErrorCode.REQUEST_TIMED_OUT, obstacle(nowMs));
+        }
+        if (!isWriting && (core.isWriteUrgent() || (core.hasChanges() && nowMs - begunAtMs >= LAZY_MS))) {
+            isWriting = true;
+            begunAtMs = nowMs;
+            StateWrite write = core.beginWrite();
+            send(write, message(write));
+        }
+    }
+
+    private AskAboutQueueRequest message(StateWrite write) {
+        QueueWrite.Builder message = QueueWrite.newBuilder()
+                .setFence(fence)
+                .setNumber(++writeCount)
+                .setState(ByteString.copyFrom(write.head().encode()));
+        write.pages().forEach((number, bytes) -> message.addPages(
+                QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
+        return leadership.question().setWrite(message).build();
+    }
+
+    private void send(StateWrite write, AskAboutQueueRequest message) {
+        leadership.when(leadership.context.peers().askStore(message), answer -> {
+            failure = answer.getFailure().getMessage();
+            switch (QueueMessages.error(answer)) {
+                case NONE -> stored(write);
+                case FENCED_LEADER_EPOCH -> fenced.accept(failure);
+                default -> leadership.after(AGAIN_AFTER_MS, () -> send(write, message));
+            }
+        });
+    }
+
+    private void stored(StateWrite write) {
+        isWriting = false;
+        core.stored(write);
+        while (!waiting.isEmpty() && core.isStored(waiting.peek().change())) {
+            waiting.poll().answer().accept(ErrorCode.NONE, "");
+        }
+        progressed.run();
+    }
+
+    boolean isIdle() {
+        return !isWriting && !core.hasChanges();
+    }
+
+    /** Why acknowledgements are not confirmed; empty if they are. */
+    String obstacle(long nowMs) {
+        if (!failure.isEmpty()) {
+            return "the queue's state cannot be stored: " + failure;
+        }
+        return isWriting && nowMs - begunAtMs >= LAZY_MS
+                ? "the queue's state is stored slowly: a write has taken " + (nowMs - begunAtMs) + " ms so far"
+                : "";
+    }
+
+    void abandon(ErrorCode code, String message) {
+        while (!waiting.isEmpty()) {
+            waiting.poll().answer().accept(code, message);
+        }
+    }
+}

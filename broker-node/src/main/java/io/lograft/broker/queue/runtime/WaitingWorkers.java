@@ -1,0 +1,179 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Allowance;
+import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.Grant;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The calls that wait for the records of one queue. They are served in the order of their arrival, so that workers take
+ * turns, and one record wakes one worker.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class WaitingWorkers {
+    /** A worker that was told of work and has not come for it by then is no longer counted on. */
+    private static final long NOTICE_MS = 50;
+
+    /** A demand for no records asks only where there is work. */
+    private static final class Wait {
+        final WorkerSession worker;
+        final Demand demand;
+        final CompletableFuture<List<Acquired>> answer;
+        EventLoop.Timer timer;
+
+        Wait(WorkerSession worker, Demand demand, CompletableFuture<List<Acquired>> answer) {
+            this.worker = worker;
+            this.demand = demand;
+            this.answer = answer;
+        }
+    }
+
+    private final HostedQueue queue;
+    private final EventLoop loop;
+    private final Map<WorkerSession, Wait> waits = new LinkedHashMap<>();
+
+    /** The workers that were told of work, and until when they are counted on; the earliest first. */
+    private final LinkedHashMap<WorkerSession, Long> told = new LinkedHashMap<>();
+
+    /** The partitions that have nothing more to give in this round. */
+    private final Set<PartitionId> dry = new HashSet<>();
+
+    WaitingWorkers(HostedQueue queue, EventLoop loop) {
+        this.queue = queue;
+        this.loop = loop;
+    }
+
+    boolean isEmpty() {
+        return waits.isEmpty();
+    }
+
+    /** The call is served in the next round, after those that wait already. */
+    void add(WorkerSession worker, Demand demand, CompletableFuture<List<Acquired>> answer) {
+        end(worker);
+        waits.put(worker, new Wait(worker, demand, answer));
+    }
+
+    /** Ends the worker's call without records. */
+    void end(WorkerSession worker) {
+        told.remove(worker);
+        Wait wait = waits.remove(worker);
+        if (wait == null) {
+            return;
+        }
+        // A call that does not wait gets its one try, even if the worker's next call comes in the same turn.
+        boolean isUntried = wait.timer == null && wait.demand.waitMs() <= 0 && !worker.isClosed();
+        dry.clear();
+        finish(wait, isUntried ? gather(wait, queue.time()) : List.of());
+    }
+
+    private static void finish(Wait wait, List<Acquired> answer) {
+        if (wait.timer != null) {
+            wait.timer.cancel();
+        }
+        wait.answer.complete(answer);
+    }
+
+    /** Returns in how many milliseconds it has to run again, even if nothing happens. */
+    long serve(QueueTime time) {
+        dry.clear();
+        told.values().removeIf(untilMs -> untilMs <= time.nowMs());
+        for (Wait wait : List.copyOf(waits.values())) {
+            List<Acquired> answer = wait.worker.isClosed() ? List.of() : gather(wait, time);
+            if (!answer.isEmpty() || wait.demand.waitMs() <= 0) {
+                waits.remove(wait.worker);
+                finish(wait, answer);
+            } else if (wait.timer == null) {
+                wait.timer = loop.schedule(Math.min(wait.demand.waitMs(), Integer.MAX_VALUE), () -> end(wait.worker));
+            }
+        }
+        return told.isEmpty() ? Long.MAX_VALUE : told.firstEntry().getValue() - time.nowMs();
+    }
+
+    private List<Acquired> gather(Wait wait, QueueTime time) {
+        Demand demand = wait.demand;
+        List<Acquired> answer = new ArrayList<>();
+        int records = 0;
+        long bytes = 0;
+        // Each call begins at another partition, so that a busy one does not starve the rest.
+        int first = wait.worker.nextTurn();
+        for (int i = 0; i < demand.partitions().size(); i++) {
+            PartitionId id = demand.partitions().get((first + i) % demand.partitions().size());
+            LoadedPartition loaded = dry.contains(id) ? null : serving(id, time, answer);
+            if (loaded == null) {
+                continue;
+            }
+            if (demand.recordsMax() == 0) {
+                notice(id, loaded, time, answer);
+            } else if (records < demand.recordsMax() && (records == 0 || bytes < demand.bytesMax())) {
+                Allowance allowance = new Allowance(
+                        demand.recordsMax() - records,
+                        (int) (demand.bytesMax() - bytes),
+                        demand.isStrict(),
+                        records == 0,
+                        Math.max(0, waits.size() - 1) + told.size());
+                Grant grant = loaded.core.acquire(wait.worker, allowance, time);
+                if (grant.spans().isEmpty()) {
+                    noteEmpty(id, loaded, records == 0);
+                    continue;
+                }
+                Acquired acquired = new Acquired(id, ErrorCode.NONE, "", grant.batches(), grant.spans(), queue.policy().leaseMs());
+                answer.add(acquired);
+                loaded.countSent(acquired.sizeBytes());
+                records = grant.isSuspect() ? Integer.MAX_VALUE : records + acquired.recordCount();
+                bytes += acquired.sizeBytes();
+            }
+        }
+        if (demand.recordsMax() == 0 && !answer.isEmpty()) {
+            told.putLast(wait.worker, time.nowMs() + NOTICE_MS);
+        }
+        return answer;
+    }
+
+    /** Null if the partition gives no records now; a refusal is added to the answer. */
+    private LoadedPartition serving(PartitionId id, QueueTime time, List<Acquired> answer) {
+        Consumer<LedPartition.Refusal> refuse = why -> answer.add(Acquired.refused(id, why.code(), why.message()));
+        LedPartition partition = queue.find(id, refuse).orElse(null);
+        if (partition == null) {
+            return null;
+        }
+        if (partition.leadership().partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())) {
+            refuse.accept(new LedPartition.Refusal(
+                    ErrorCode.INVALID_REQUEST, partition.leadership() + ": a queue cannot read its own dead letters"));
+            return null;
+        }
+        partition.use(true, time);
+        partition.refusal().ifPresent(refuse);
+        return partition.current().filter(loaded -> !loaded.awaitsReclaims(time)).orElse(null);
+    }
+
+    private void notice(PartitionId id, LoadedPartition loaded, QueueTime time, List<Acquired> answer) {
+        if (loaded.core.available(told.size() + 1, time) > told.size()) {
+            answer.add(new Acquired(id, ErrorCode.NONE, "", List.of(), List.of(), 0));
+        } else {
+            noteEmpty(id, loaded, true);
+        }
+    }
+
+    /** {@code isForAll} is false if the partition may only have had nothing that fits into this answer. */
+    private void noteEmpty(PartitionId id, LoadedPartition loaded, boolean isForAll) {
+        if (isForAll) {
+            dry.add(id);
+        }
+        if (loaded.core.isCutShort()) {
+            queue.wake();
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.lograft.broker.queue.store;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.coordinator.ShardCore;
+import io.lograft.broker.coordinator.ShardRecord;
+import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueueLoad;
+import io.lograft.proto.v1.QueueLogKey;
+import io.lograft.proto.v1.QueuePage;
+import io.lograft.proto.v1.QueuePagesRead;
+import io.lograft.proto.v1.QueueReset;
+import io.lograft.proto.v1.QueueTopicEnrolment;
+import io.lograft.proto.v1.QueueWrite;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The fenced store of one partition of {@code __share_group_state}. Each load or reset gives the state a new fence, and
+ * a write counts only under the newest. Every answer waits until all that was decided before it is committed.
+ *
+ * <p>Owned by: the shard's loop.
+ */
+public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, AskAboutQueueResponse> {
+    private static final int READ_BYTES = 1 << 20;
+    private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();
+
+    /** Tells whether a topic that the metadata had at this index is deleted. */
+    public interface Deletions {
+        boolean isDeleted(ByteString topicId, long metadataIndex);
+    }
+
+    private final StoredQueues stored = new StoredQueues();
+    private final Deletions deletions;
+
+    public QueueStateShard(Deletions deletions) {
+        this.deletions = deletions;
+    }
+
+    @Override
+    public void replay(ShardRecord record) throws IOException {
+        stored.apply(QueueLogKey.parseFrom(record.key()), record.value());
+    }
+
+    @Override
+    public void loaded(ShardTurn<AskAboutQueueResponse> turn) {
+        sweep(turn);
+    }
+
+    /** Removes the state of deleted topics, and the pages that a crash during a reset has left. */
+    public void sweep(ShardTurn<AskAboutQueueResponse> turn) {
+        stored.heads().forEach((key, head) -> {
+            if (deletions.isDeleted(key.getTopicId(), head.getMetadataIndex())) {
+                turn.append(List.of(change(key, ByteString.EMPTY)));
+            }
+        });
+        stored.orphans().forEach(pagesKey -> removePages(pagesKey, turn));
+    }
+
+    @Override
+    public void handle(long requestId, AskAboutQueueRequest request, ShardTurn<AskAboutQueueResponse> turn) {
+        QueueLogKey key = QueueLogKey.newBuilder()
+                .setQueue(request.getQueue())
+                .setTopicId(request.getTopicId())
+                .setPartition(request.getPartition())
+                .build();
+        AskAboutQueueResponse answer = switch (request.getKindCase()) {
+            case LOAD -> load(key, request.getLoad(), turn);
+            case READ_PAGES -> readPages(key, request.getReadPages());
+            case WRITE -> write(key, request.getWrite(), turn);
+            case RESET -> reset(key, request.getReset(), turn);
+            case ENROL -> enrol(request.getQueue(), request.getEnrol(), turn);
+            case FORGET -> forget(request.getQueue(), request.getForget().getNamesList(), turn);
+            case COMMAND, DEAD_LETTERS, KIND_NOT_SET ->
+                StoreQuestions.KIND.refusal(ErrorCode.INVALID_REQUEST, "that is no question for the store");
+        };
+        turn.reply(requestId, answer);
+    }
+
+    private AskAboutQueueResponse load(QueueLogKey key, QueueLoad load, ShardTurn<AskAboutQueueResponse> turn) {
+        Optional<QueueHeadValue> former = stored.head(key);
+        if (former.isEmpty() && !load.getCreates()) {
+            return DONE;
+        }
+        if (former.isPresent() && former.get().getLeaderEpoch() > load.getLeaderEpoch()) {
+            return fenced();
+        }
+        long fence = stored.nextFence(turn.wallMs());
+        QueueHeadValue head = former.map(QueueHeadValue::toBuilder)
+                .orElseGet(() -> QueueHeadValue.newBuilder().setIncarnation(fence))
+                .setLeaderEpoch(load.getLeaderEpoch())
+                .setMetadataIndex(load.getMetadataIndex())
+                .setFence(fence)
+                .setWriteCount(0)
+                .build();
+        turn.append(List.of(change(key, head.toByteString())));
+        return pages(key, head, 0)
+                .setHead(head)
+                .setFormerLeaderEpoch(former.orElse(head).getLeaderEpoch())
+                .build();
+    }
+
+    private AskAboutQueueResponse readPages(QueueLogKey key, QueuePagesRead read) {
+        return stored.head(key)
+                .filter(head -> head.getFence() == read.getFence())
+                .map(head -> pages(key, head, read.getFromPage()).build())
+                .orElseGet(QueueStateShard::fenced);
+    }
+
+    private AskAboutQueueResponse.Builder pages(QueueLogKey key, QueueHeadValue head, long fromPage) {
+        AskAboutQueueResponse.Builder answer = AskAboutQueueResponse.newBuilder();
+        int bytes = 0;
+        for (var page : stored.pages(StoredQueues.pagesKey(key, head)).tailMap(fromPage).entrySet()) {
+            if (bytes >= READ_BYTES) {
+                return answer.setHasMorePages(true);
+            }
+            answer.addPages(QueuePage.newBuilder().setNumber(page.getKey()).setContent(page.getValue()));
+            bytes += page.getValue().size();
+        }
+        return answer;
+    }
+
+    private AskAboutQueueResponse write(QueueLogKey key, QueueWrite write, ShardTurn<AskAboutQueueResponse> turn) {
+        QueueHeadValue head = stored.head(key).orElse(null);
+        if (head == null || head.getFence() != write.getFence() || write.getNumber() > head.getWriteCount() + 1) {
+            return fenced();
+        }
+        if (write.getNumber() <= head.getWriteCount()) {
+            return DONE;
+        }
+        QueueLogKey pagesKey = StoredQueues.pagesKey(key, head);
+        List<ShardRecord> records = new ArrayList<>();
+        for (QueuePage page : write.getPagesList()) {
+            // A page that was opened and finished between two writes needs no tombstone.
+            if (!page.getContent().isEmpty() || stored.pages(pagesKey).containsKey(page.getNumber())) {
+                records.add(change(pagesKey.toBuilder().setPage(page.getNumber()).build(), page.getContent()));
+            }
+        }
+        QueueHeadValue written = head.toBuilder().setWriteCount(write.getNumber()).setState(write.getState()).build();
+        records.add(change(key, written.toByteString()));
+        turn.appendWhole(records);
+        return DONE;
+    }
+
+    private AskAboutQueueResponse reset(QueueLogKey key, QueueReset reset, ShardTurn<AskAboutQueueResponse> turn) {
+        Optional<QueueHeadValue> former = stored.head(key);
+        if (former.isPresent() && former.get().getLeaderEpoch() > reset.getLeaderEpoch()) {
+            return fenced();
+        }
+        long fence = stored.nextFence(turn.wallMs());
+        QueueHeadValue head = QueueHeadValue.newBuilder()
+                .setLeaderEpoch(reset.getLeaderEpoch())
+                .setMetadataIndex(reset.getMetadataIndex())
+                .setFence(fence)
+                .setIncarnation(fence)
+                .setState(reset.getState())
+                .build();
+        // The head goes first: the pages may need many batches, and count for nothing once it is written.
+        turn.append(List.of(change(key, reset.getState().isEmpty() ? ByteString.EMPTY : head.toByteString())));
+        former.ifPresent(old -> removePages(StoredQueues.pagesKey(key, old), turn));
+        return DONE;
+    }
+
+    private void removePages(QueueLogKey pagesKey, ShardTurn<AskAboutQueueResponse> turn) {
+        for (long page : List.copyOf(stored.pages(pagesKey).keySet())) {
+            turn.append(List.of(change(pagesKey.toBuilder().setPage(page).build(), ByteString.EMPTY)));
+        }
+    }
+
+    private AskAboutQueueResponse enrol(
+            String queue, QueueTopicEnrolment enrolment, ShardTurn<AskAboutQueueResponse> turn) {
+        if (!stored.topics(queue).containsKey(enrolment.getName())) {
+            turn.append(List.of(change(topicKey(queue, enrolment.getName()), enrolment.getTopic().toByteString())));
+        }
+        return AskAboutQueueResponse.newBuilder()
+                .setFirstSeen(stored.topics(queue).getOrDefault(enrolment.getName(), enrolment.getTopic()))
+                .build();
+    }
+
+    private AskAboutQueueResponse forget(String queue, List<String> names, ShardTurn<AskAboutQueueResponse> turn) {
+        for (String name : names) {
+            if (stored.topics(queue).containsKey(name)) {
+                turn.append(List.of(change(topicKey(queue, name), ByteString.EMPTY)));
+            }
+        }
+        return AskAboutQueueResponse.newBuilder().addAllTopicNames(stored.topics(queue).keySet()).build();
+    }
+
+    private static QueueLogKey topicKey(String queue, String name) {
+        return QueueLogKey.newBuilder().setQueue(queue).setTopicName(name).build();
+    }
+
+    /** Applies a change, and returns its record. An empty value removes the key. */
+    private ShardRecord change(QueueLogKey key, ByteString value) {
+        Optional<ByteString> present = value.isEmpty() ? Optional.empty() : Optional.of(value);
+        try {
+            stored.apply(key, present);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("the store cannot read what it has just encoded", impossible);
+        }
+        return new ShardRecord(key.toByteString(), present);
+    }
+
+    private static AskAboutQueueResponse fenced() {
+        return StoreQuestions.KIND.refusal(
+                ErrorCode.FENCED_LEADER_EPOCH, "the queue's state was loaded by a later leader, reset or deleted");
+    }
+
+    /** The store has no timers. */
+    @Override
+    public void tick(ShardTurn<AskAboutQueueResponse> turn) {}
+
+    @Override
+    public long nextDeadlineMs() {
+        return Long.MAX_VALUE;
+    }
+}
