@@ -372,12 +372,11 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule QUEUES_ARE_PURE = classes()
             .that()
-            .resideInAnyPackage(ROOT + "queue", ROOT + "queue.store")
+            .resideInAPackage(ROOT + "queue")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + "queue",
-                    ROOT + "queue.store",
                     ROOT + "invariant",
                     "io.lograft.model",
                     RECORD,
@@ -387,6 +386,15 @@ final class BrokerArchitectureTest {
                     "java.util",
                     "java.util.function",
                     "java.util.stream");
+
+    @ArchTest
+    static final ArchRule THE_STORE_OF_QUEUES = mayUseOnly("queue.store", ROOT + "coordinator", WIRE, MESSAGES, PROTOBUF);
+
+    @ArchTest
+    static final ArchRule QUEUE_RUNTIME = mayUseOnly("queue.runtime", ROOT + "concurrent", ROOT + "coordinator", ROOT + "log",
+            ROOT + "metrics", ROOT + "queue", ROOT + "queue.store", ROOT + "replica", ROOT + "replica.runtime",
+            ROOT + "replica.transport", ROOT + "service", ROOT + "service.offset", ROOT + "service.read",
+            METADATA, WIRE, RECORD, MESSAGES, GRPC, PROTOBUF, LOGGER);
 
     @ArchTest
     static final ArchRule DUMPS = mayUseOnly(

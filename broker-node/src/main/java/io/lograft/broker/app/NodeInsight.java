@@ -1,5 +1,6 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.grpc.BindableService;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.api.offsets.OffsetQueries;
@@ -51,6 +52,7 @@ final class NodeInsight implements AutoCloseable {
     private final TopicTraffic traffic;
     private final SettingSources settings;
     private final LeaderQuestions leaders;
+    private final QueueLeaders queues;
     private final Workers worker;
     private final OperationsServiceApi service;
     private final Gatekeeper gatekeeper;
@@ -66,6 +68,7 @@ final class NodeInsight implements AutoCloseable {
         this.state = shared.state();
         this.metrics = metrics;
         settings = parts.settings();
+ queues = shared.queues();
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
         worker = new Workers("operations", 1, fatal);
         PeerCalls peers = new PeerCalls(parts.peers()::channelTo);
@@ -143,6 +146,7 @@ final class NodeInsight implements AutoCloseable {
                 + gatekeeper.requests().metrics()
                 + gatekeeper.clients().metrics()
                 + lags
+ + queues.metrics().join()
                 + backlog.join().metrics(clock.wallMs())
                 + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
     }

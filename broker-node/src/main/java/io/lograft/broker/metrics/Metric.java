@@ -246,6 +246,31 @@ public enum Metric {
             Type.COUNTER,
             "lograft_resolved_transactions",
             "How often this broker, as a partition's leader, ended a transaction whose marker was lost."),
+    QUEUE_RECORDS(
+            Section.QUEUES,
+            Type.GAUGE,
+            "lograft_queue_records",
+            "A queue's unfinished records: ready, leased, waiting for a retry, delayed, behind an earlier record of their"
+                    + " key, or dying until their dead letter is written.",
+            "queue", "topic", "partition", "state"),
+    QUEUE_OLDEST_RECORD(
+            Section.QUEUES,
+            Type.GAUGE,
+            "lograft_queue_oldest_record_seconds",
+            "The age of a queue's oldest unfinished record, or 0. A delayed record counts from its due time.",
+            "queue", "topic", "partition"),
+    QUEUE_DEAD_RECORDS(
+            Section.QUEUES,
+            Type.COUNTER,
+            "lograft_queue_dead_records",
+            "Records that were rejected or ran out of attempts.",
+            "queue", "topic", "partition"),
+    QUEUE_EXPIRED_RECORDS(
+            Section.QUEUES,
+            Type.COUNTER,
+            "lograft_queue_expired_records",
+            "Records that retention or a deletion removed before the queue had finished them.",
+            "queue", "topic", "partition"),
     DIRECTORY_FREE_BYTES(
             Section.DISKS,
             Type.GAUGE,
@@ -352,6 +377,7 @@ public enum Metric {
         TOPICS,
         GROUPS,
         TRANSACTIONS,
+        QUEUES,
         DISKS,
         COMPACTION,
         SECURITY,

@@ -127,6 +127,11 @@ final class KeyLanes {
         return hungry.isEmpty() ? null : hungry.getFirst();
     }
 
+    /** The key wants no refill before its records move again. */
+    void sate(KeyLane lane) {
+ hungry.remove(lane);
+ }
+
     /** Lets the other keys go first. */
     void postpone(KeyLane lane) {
         hungry.addLast(lane);

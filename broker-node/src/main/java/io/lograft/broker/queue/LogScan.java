@@ -183,10 +183,14 @@ final class LogScan {
     void searched(KeyLane lane, long to) {
         long searchFrom = lane.stoppedAt >= 0 ? lane.stoppedAt : to;
         long behindFrom = lane.lastOpened >= 0 ? lane.lastOpened + 1 : lane.behindFrom;
+        boolean hadNoRoom = lane.stoppedAt >= 0;
         lane.stoppedAt = -1;
         lane.lastOpened = -1;
         if (lane.behindCount > 0 && searchFrom < next) {
             lanes.place(lane, behindFrom, searchFrom);
+ if (hadNoRoom) {
+ lanes.sate(lane);
+ }
             return;
         }
         // Records that were counted and not found are gone: compacted, which is as good as done, or deleted.

@@ -60,8 +60,7 @@ final class Picking {
             }
             QueueBatch batch = isInLastBatch ? lastBatch : log.batchAt(record.offset).orElse(null);
             if (batch == null) {
-                // It is on its way from a slow store, and must not hold up the records of the local log.
-                continue;
+                break;
             }
             if (!batch.contains(record.offset)) {
                 unfinished.finish(record);

@@ -18,8 +18,8 @@ public record QueueHead(
     private static final int COMMITTED = 4;
 
     /** The head of a queue that begins at this offset. */
-    public static QueueHead at(long offset, ScanRules rules) {
-        return new QueueHead(offset, -1, rules, 0, 0, 0);
+    public static QueueHead at(long offset, int lastEpoch, ScanRules rules) {
+        return new QueueHead(offset, lastEpoch, rules, 0, 0, 0);
     }
 
     public byte[] encode() {

@@ -151,6 +151,11 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
         return value == null ? List.of() : List.of(new Layer(key, setting.plainIfUnderstood(value), source, origin));
     }
 
+    /** The value that the broker started with, or the default. */
+    public Optional<String> startedWith(Setting<?> setting) {
+        return started(setting).stream().findFirst().map(Layer::plain);
+    }
+
     /** The value that the broker started with, and then the default if that is another source. */
     private List<Layer> started(Setting<?> setting) {
         List<Layer> layers = new ArrayList<>();

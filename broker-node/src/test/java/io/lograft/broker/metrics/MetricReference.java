@@ -69,6 +69,11 @@ final class MetricReference {
                     The gauges come from the partitions' leaders, so they also show a transaction that no coordinator knows. The age
                     counts from the first record that a replica stored, and can start again when its broker restarts. See
                     [Transactions](../operations/transactions.md).""";
+            case QUEUES -> """
+                    Queues
+
+                    A queue's metrics come from the leaders of its partitions. After a change of leader they are missing until a
+                    worker or a command uses the queue. The counters are stored with the queue, and start again when it is reset.""";
             case DISKS -> "Disks";
             case COMPACTION -> "Compaction";
             case SECURITY -> "Security";

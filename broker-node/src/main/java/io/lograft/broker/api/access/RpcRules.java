@@ -1,5 +1,6 @@
 package io.lograft.broker.api.access;
 
+import io.lograft.proto.v1.QueuePeerServiceGrpc;
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
@@ -249,6 +250,7 @@ final class RpcRules {
         brokers(QuorumServiceGrpc.getChangeVotersMethod());
         brokers(QuorumServiceGrpc.getPrepareVoterMethod());
         brokers(TransactionPeerServiceGrpc.getConsultMethod());
+        brokers(QueuePeerServiceGrpc.getAskAboutQueueMethod());
         brokers(ReplicationServiceGrpc.getReplicateMethod()).checks((call, request) -> {
             if (request.hasHello()) {
                 demandBroker(call.caller(), request.getHello().getBrokerId());

@@ -79,7 +79,7 @@ public final class NodeServices {
     public record Clients(ImageFacts facts, PeerChannels peers, TransactionCoordinators.Local coordinating) {}
 
     /** The threads that serve. */
-    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec) {}
+    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue) {}
 
     private NodeServices() {}
 
@@ -100,6 +100,7 @@ public final class NodeServices {
         services.addAll(List.of(
                 parts.followers(),
                 shared.transactionCoordinators().peerService(),
+ shared.queues().peerService(),
                 new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
                                 shared.intakes(),

@@ -1,5 +1,8 @@
 package io.lograft.broker.app.services;
 
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.broker.api.quorum.QuorumMessages;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.GroupConfig;
@@ -37,9 +40,11 @@ public record SharedServices(
         GroupCoordination groups,
         TransactionCoordination transactions,
         TransactionCoordinators transactionCoordinators,
+        QueueLeaders queues,
         PartitionChanges changes,
         QuorumReader quorum) {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
+    private static final int HEAP_PER_QUEUE_BYTE = 10;
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
 
@@ -61,24 +66,23 @@ public record SharedServices(
                         offsetsTopic),
                 parts.clients().coordinating(),
                 parts.config().transactions().settings());
+        ProduceIntake.Environment intakes = new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec());
+        PartitionReader reader = new PartitionReader(
+                parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, ReadSource.LOCAL);
         return new SharedServices(
                 state,
                 new LocalReplicas(parts.registry(), parts.facts()),
                 new LeaderDeletions(state, parts.registry(), parts.facts(), barrier),
-                new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec()),
+                intakes,
                 limits(parts.config()),
                 producerIds,
-                new PartitionReader(
-                        parts.registry(),
-                        parts.facts(),
-                        new ReadJudge(parts.facts(), barrier),
-                        offsets,
-                        ReadSource.LOCAL),
+                reader,
                 offsets,
                 new GroupCoordination(parts.coordinators(), offsetsTopic, barrier),
                 new TransactionCoordination(
                         transactions, parts.coordinators(), parts.registry(), producerIds, session::image),
                 transactions,
+ queues(parts, new QueueLeaders.Local(intakes, reader, offsets, threads.queue(), Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE_BYTE)),
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }
@@ -107,6 +111,26 @@ public record SharedServices(
                         config.replicationFactor(),
                         config.segmentBytes(),
                         parts.config().topics()));
+    }
+
+    private static QueueLeaders queues(NodeServices.Parts parts, QueueLeaders.Local local) {
+        BrokerSession session = parts.session();
+        QueueSettings settings = new QueueSettings(parts.settings()::startedWith);
+        CoordinatorTopic topic = new CoordinatorTopic(
+                InternalTopic.QUEUES,
+                session::image,
+                session::submit,
+                new CoordinatorTopic.Settings(
+                        settings.ofBroker(SettingTable.SHARE_STATE_PARTITIONS),
+                        settings.ofBroker(SettingTable.SHARE_STATE_REPLICATION),
+                        settings.ofBroker(SettingTable.SHARE_STATE_SEGMENT_BYTES),
+                        parts.config().topics()));
+        QueueLeaders queues = QueueLeaders.attach(
+                new QueueLeaders.Cluster(parts.config().brokerId(), session::image, parts.peers()::channelTo, topic),
+                local,
+                settings);
+        session.addListener(queues::imageChanged);
+        return queues;
     }
 
     private static ProduceLimits limits(BrokerConfig config) {

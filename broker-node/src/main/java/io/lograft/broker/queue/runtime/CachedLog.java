@@ -69,6 +69,7 @@ final class CachedLog implements QueueLog {
     private ReadCursor preparing;
 
     private long preparingOffset;
+ private long preparingSinceMs;
     private String failure = "";
     private long failedAtMs;
 
@@ -137,6 +138,7 @@ final class CachedLog implements QueueLog {
         if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
             preparing = cursor;
             preparingOffset = offset;
+ preparingSinceMs = loop.clock().nowMs();
         } else {
             end(cursor);
         }
@@ -194,7 +196,7 @@ final class CachedLog implements QueueLog {
         context.memory().countCached(changeBytes);
     }
 
-    /** Gives back the memory of a log that is not read. Also gives up a read that waits for too long, to begin anew. */
+    /** Gives back the memory of a log that is not read. Also gives up a read that has waited for long, so that it is tried again. */
     void tick(long nowMs) {
         if (isUsed) {
             isUsed = false;
@@ -202,7 +204,7 @@ final class CachedLog implements QueueLog {
         } else if (nowMs - usedAtMs >= IDLE_MS) {
             evictTo(0);
         }
-        if (preparing != null && nowMs - failedAtMs >= AGAIN_AFTER_MS) {
+        if (preparing != null && nowMs - preparingSinceMs >= AGAIN_AFTER_MS) {
             stopPreparing();
         }
     }

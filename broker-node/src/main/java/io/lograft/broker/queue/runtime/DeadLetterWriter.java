@@ -109,6 +109,10 @@ final class DeadLetterWriter {
         progressed.run();
     }
 
+    boolean isIdle() {
+ return !isBusy;
+ }
+
     /** Empty if the last attempt did not fail. */
     String obstacle() {
         return failure;

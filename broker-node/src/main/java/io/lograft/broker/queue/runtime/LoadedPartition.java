@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
@@ -19,6 +20,7 @@ final class LoadedPartition {
 
     final QueuePartition core;
     final StateWriter writer;
+    private final PartitionRuntime partition;
     private final QueueMemory memory;
     private final CachedLog log;
     private final DeadLetterWriter deadLetters;
@@ -28,6 +30,7 @@ final class LoadedPartition {
     /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
     LoadedPartition(
             Leadership leadership, StateLoading.Loaded loaded, QueuePolicy policy, Runnable wake, Consumer<String> fenced) {
+        partition = leadership.partition;
         memory = leadership.context.memory();
         log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);
         core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
@@ -45,7 +48,7 @@ final class LoadedPartition {
     void tick(QueuePolicy policy, QueueTime time) {
         core.configure(policy, memory.countRecords(countedRecords, core.openCount()));
         countedRecords = core.openCount();
-        core.tick(time).forEach((holder, offsets) -> ((WorkerSession) holder).lost(log.partitionId(), offsets));
+        core.tick(time).forEach((holder, offsets) -> ((WorkerSession) holder).lost(partition.id(), offsets));
     }
 
     /** Starts the writes that are due, and returns in how many milliseconds there is something to do. */
@@ -54,6 +57,15 @@ final class LoadedPartition {
         deadLetters.flush(policy.deadLetterTopic());
         writer.flush(time.nowMs());
         return awaitsReclaims(time) ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
+    }
+
+    void countSent(int bytes) {
+        partition.traffic().fetched(bytes);
+    }
+
+    /** True if no write is under way, whose answer would come to a state that is unloaded. */
+    boolean isIdle() {
+        return writer.isIdle() && deadLetters.isIdle();
     }
 
     String obstacle(QueueTime time) {

@@ -1,12 +1,18 @@
 package io.lograft.broker.queue.runtime;
 
+import java.util.function.Function;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.function.Supplier;
 
-/** The parts that all queues of a broker use. */
+/**
+ * The parts that all queues of a broker use.
+ *
+ * @param queues finds a queue by its name; only on the loop of that queue
+ */
 record QueueContext(
         Supplier<ClusterImage> image,
         QueueLeaders.Local local,
         QueueSettings settings,
         QueuePeers peers,
-        QueueMemory memory) {}
+        QueueMemory memory,
+ Function<String, HostedQueue> queues) {}

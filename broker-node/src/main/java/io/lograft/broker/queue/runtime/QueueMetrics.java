@@ -7,7 +7,7 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 
 /** The metrics of the queues that this broker has loaded. */
-public final class QueueMetrics {
+final class QueueMetrics {
     /** One partition of a queue. */
     record Sample(String queue, TopicPartition partition, QueueStatus status, long oldestAgeMs) {}
 

@@ -24,11 +24,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Takes a question about a queue to the broker that can answer it. Those for this broker do not touch the network. Each
- * call makes one attempt, whose future always completes, and never exceptionally. Safe for use by several threads.
+ * Takes a question about a queue to the broker that can answer it. Those for this broker do not touch the network. The
+ * futures always complete, and never exceptionally. Safe for use by several threads.
  */
 final class QueuePeers {
     private static final long WATCH_MS = 250;
+ private static final long AGAIN_AFTER_MS = 50;
+ private static final long PATIENCE_MS = 3_000;
 
     /** Longer than a leader tries to load a queue, or a store waits for a commit. */
     private static final long ANSWER_WITHIN_MS = 8_000;
@@ -61,6 +63,25 @@ final class QueuePeers {
                     .thenCompose(found -> ask(request, found instanceof CoordinatorLocation.Found ? route : () -> found));
         }
         return CompletableFuture.completedFuture(AskAboutQueueResponse.getDefaultInstance());
+    }
+
+    /** The same, with some more attempts while the store has no leader or is being created. */
+    CompletableFuture<AskAboutQueueResponse> askStoreAgain(AskAboutQueueRequest request) {
+        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
+        askStoreUntil(loop.clock().nowMs() + PATIENCE_MS, request, answer);
+        return answer;
+    }
+
+    private void askStoreUntil(long untilMs, AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
+        var unused = askStore(request).thenAccept(response -> {
+            ErrorCode code = QueueMessages.error(response);
+            boolean isAway = code == ErrorCode.NOT_COORDINATOR || code == ErrorCode.COORDINATOR_NOT_AVAILABLE;
+            if (isAway && loop.clock().nowMs() < untilMs) {
+                loop.schedule(AGAIN_AFTER_MS, () -> askStoreUntil(untilMs, request, answer));
+            } else {
+                answer.complete(response);
+            }
+        });
     }
 
     CompletableFuture<AskAboutQueueResponse> askLeader(AskAboutQueueRequest request) {

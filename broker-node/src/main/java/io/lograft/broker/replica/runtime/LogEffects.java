@@ -115,6 +115,7 @@ final class LogEffects {
     /**
      * A transaction ends only once its decision is stored, and its groups have stored their offsets. So both kinds of
      * coordinators may use some of the reserve. Groups get less, so that plain commits leave room for decisions.
+     * Queues get as much as groups, so that their workers can go on while the disk is full.
      */
     private boolean takeRoom(int sizeBytes) {
         DiskRoom room = ports.room();
@@ -123,7 +124,7 @@ final class LogEffects {
         }
         InternalTopic topic = internalTopic.orElse(null);
         return (topic == InternalTopic.TRANSACTIONS && room.takeFromHalfOfReserve(sizeBytes))
-                || (topic == InternalTopic.OFFSETS && room.takeFromQuarterOfReserve(sizeBytes));
+                || ((topic == InternalTopic.OFFSETS || topic == InternalTopic.QUEUES) && room.takeFromQuarterOfReserve(sizeBytes));
     }
 
     /** Markers may use the disk's reserve: an open transaction stops readers. */

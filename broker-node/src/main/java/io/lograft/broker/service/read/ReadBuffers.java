@@ -35,6 +35,13 @@ public final class ReadBuffers {
         return new ReadBuffers(ByteBuffer::allocateDirect);
     }
 
+    /** For a reader that keeps what it has read: every read gets memory of its own, and no loan has to be closed. */
+    public static ReadBuffers unpooled() {
+        ReadBuffers none = onHeap();
+        none.made = BUFFERS_MAX;
+        return none;
+    }
+
     public Loan loan() {
         return new Loan();
     }
