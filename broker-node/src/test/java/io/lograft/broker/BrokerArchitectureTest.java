@@ -388,13 +388,31 @@ final class BrokerArchitectureTest {
                     "java.util.stream");
 
     @ArchTest
-    static final ArchRule THE_STORE_OF_QUEUES = mayUseOnly("queue.store", ROOT + "coordinator", WIRE, MESSAGES, PROTOBUF);
+    static final ArchRule THE_STORE_OF_QUEUES =
+            mayUseOnly("queue.store", ROOT + "coordinator", WIRE, MESSAGES, PROTOBUF);
 
     @ArchTest
-    static final ArchRule QUEUE_RUNTIME = mayUseOnly("queue.runtime", ROOT + "concurrent", ROOT + "coordinator", ROOT + "log",
-            ROOT + "metrics", ROOT + "queue", ROOT + "queue.store", ROOT + "replica", ROOT + "replica.runtime",
-            ROOT + "replica.transport", ROOT + "service", ROOT + "service.offset", ROOT + "service.read",
-            METADATA, WIRE, RECORD, MESSAGES, GRPC, PROTOBUF, LOGGER);
+    static final ArchRule QUEUE_RUNTIME = mayUseOnly(
+            "queue.runtime",
+            ROOT + "concurrent",
+            ROOT + "coordinator",
+            ROOT + "log",
+            ROOT + "metrics",
+            ROOT + "queue",
+            ROOT + "queue.store",
+            ROOT + "replica",
+            ROOT + "replica.runtime",
+            ROOT + "replica.transport",
+            ROOT + "service",
+            ROOT + "service.offset",
+            ROOT + "service.read",
+            METADATA,
+            WIRE,
+            RECORD,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
 
     @ArchTest
     static final ArchRule DUMPS = mayUseOnly(

@@ -183,7 +183,10 @@ public final class BrokerNode implements AutoCloseable {
                 new NodeServices.Clients(new ImageFacts(session::image), member.peers(), coordinating()),
                 new DirectoryAdmin(storages, member.hosts(), member.moves()));
         NodeServices.Threads threads = new NodeServices.Threads(
-                metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()), systemThreads.loops("queue", LOOPS, member.clocks()));
+                metadataLoop,
+                fetchLoops,
+                systemThreads.loops("codec", LOOPS, member.clocks()),
+                systemThreads.loops("queue", LOOPS, member.clocks()));
         sharedServices = SharedServices.of(serviceParts, threads);
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(

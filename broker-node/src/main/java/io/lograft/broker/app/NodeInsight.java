@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.grpc.BindableService;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.api.offsets.OffsetQueries;
@@ -27,6 +26,7 @@ import io.lograft.broker.monitoring.TopicTraffic;
 import io.lograft.broker.monitoring.TransactionBacklog;
 import io.lograft.broker.monitoring.UnreachableLeaders;
 import io.lograft.broker.monitoring.VoterShortage;
+import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transaction.TransactionEnding;
@@ -68,7 +68,7 @@ final class NodeInsight implements AutoCloseable {
         this.state = shared.state();
         this.metrics = metrics;
         settings = parts.settings();
- queues = shared.queues();
+        queues = shared.queues();
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
         worker = new Workers("operations", 1, fatal);
         PeerCalls peers = new PeerCalls(parts.peers()::channelTo);
@@ -146,7 +146,7 @@ final class NodeInsight implements AutoCloseable {
                 + gatekeeper.requests().metrics()
                 + gatekeeper.clients().metrics()
                 + lags
- + queues.metrics().join()
+                + queues.metrics().join()
                 + backlog.join().metrics(clock.wallMs())
                 + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
     }

@@ -87,8 +87,11 @@ final class DeadLetters {
 
     private List<DeadLetter> lettersFrom(long sequence, QueueBatch batch, int countMax) {
         List<OpenRecord> chosen = new ArrayList<>();
-        for (OpenRecord record : unfinished.dying.headMap(lastStoredSequence, true).values()) {
-            if (chosen.size() == countMax || record.sequence != sequence + chosen.size() || !batch.contains(record.offset)) {
+        for (OpenRecord record :
+                unfinished.dying.headMap(lastStoredSequence, true).values()) {
+            if (chosen.size() == countMax
+                    || record.sequence != sequence + chosen.size()
+                    || !batch.contains(record.offset)) {
                 break;
             }
             chosen.add(record);

@@ -52,7 +52,11 @@ final class Explanation {
     }
 
     private long dueCount(OpenRecord.State state, long wallMs) {
-        return unfinished.timetable.due(wallMs).filter(record -> record.state == state).count();
+        return unfinished
+                .timetable
+                .due(wallMs)
+                .filter(record -> record.state == state)
+                .count();
     }
 
     private long startOffset() {

@@ -129,8 +129,8 @@ final class KeyLanes {
 
     /** The key wants no refill before its records move again. */
     void sate(KeyLane lane) {
- hungry.remove(lane);
- }
+        hungry.remove(lane);
+    }
 
     /** Lets the other keys go first. */
     void postpone(KeyLane lane) {

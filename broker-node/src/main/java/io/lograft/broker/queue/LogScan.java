@@ -59,15 +59,18 @@ final class LogScan {
 
     private boolean readKeys() {
         OpenRecords records = unfinished.records;
-        for (OpenRecord record = records.from(keysKnownBelow); record != null; record = records.from(record.offset + 1)) {
+        for (OpenRecord record = records.from(keysKnownBelow);
+                record != null;
+                record = records.from(record.offset + 1)) {
             keysKnownBelow = record.offset;
             if (record.keyHash == KeyHashes.UNKNOWN && record.offset >= log.startOffset()) {
                 QueueBatch batch = log.batchAt(record.offset).orElse(null);
                 if (batch == null) {
                     return false;
                 }
-                record.keyHash =
-                        batch.contains(record.offset) ? batch.keyHash(batch.indexFrom(record.offset)) : KeyHashes.NO_KEY;
+                record.keyHash = batch.contains(record.offset)
+                        ? batch.keyHash(batch.indexFrom(record.offset))
+                        : KeyHashes.NO_KEY;
             }
         }
         return true;
@@ -188,9 +191,9 @@ final class LogScan {
         lane.lastOpened = -1;
         if (lane.behindCount > 0 && searchFrom < next) {
             lanes.place(lane, behindFrom, searchFrom);
- if (hadNoRoom) {
- lanes.sate(lane);
- }
+            if (hadNoRoom) {
+                lanes.sate(lane);
+            }
             return;
         }
         // Records that were counted and not found are gone: compacted, which is as good as done, or deleted.

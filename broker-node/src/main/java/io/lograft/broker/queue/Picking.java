@@ -53,12 +53,14 @@ final class Picking {
 
     Grant pick(long wallMs) {
         for (OpenRecord record = next(0); record != null; record = next(record.offset + 1)) {
-            boolean isInLastBatch = lastBatch != null && record.offset <= lastBatch.header().lastOffset();
+            boolean isInLastBatch =
+                    lastBatch != null && record.offset <= lastBatch.header().lastOffset();
             boolean isFull = count >= countMax && (allowance.isStrict() || isSuspect || !isInLastBatch);
             if (isFull || (count > 0 && mustGoApart(record))) {
                 break;
             }
-            QueueBatch batch = isInLastBatch ? lastBatch : log.batchAt(record.offset).orElse(null);
+            QueueBatch batch =
+                    isInLastBatch ? lastBatch : log.batchAt(record.offset).orElse(null);
             if (batch == null) {
                 break;
             }
@@ -66,7 +68,7 @@ final class Picking {
                 unfinished.finish(record);
             } else if (record.dueMs > wallMs) {
                 // The clock has jumped back since the record became due.
- unfinished.giveBack(record);
+                unfinished.giveBack(record);
             } else if (isInLastBatch || add(batch)) {
                 take(record);
             } else {

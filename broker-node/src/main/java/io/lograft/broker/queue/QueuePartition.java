@@ -120,7 +120,8 @@ public final class QueuePartition {
         Allowance within = new Allowance(
                 wanted, allowance.bytesMax(), allowance.isStrict(), allowance.isFirst(), allowance.rivalCount());
         Leases.Lease lease = leases.begin(holder, policy.leaseMs(), time);
-        Grant grant = new Picking(log, unfinished, leases, lease, within, policy.retries().attemptsMax())
+        Grant grant = new Picking(
+                        log, unfinished, leases, lease, within, policy.retries().attemptsMax())
                 .pick(time.wallMs());
         // Compaction had removed the records that seemed ready, and there may be more behind them.
         isCutShort |= grant.spans().isEmpty() && unfinished.readyCount() < readyCount;
@@ -357,7 +358,9 @@ public final class QueuePartition {
                 long keyHash = batch.keyHash(batch.indexFrom(offset));
                 KeyLane lane = unfinished.lanes.find(keyHash);
                 // From there on a refill would open the record a second time.
-                if (lane == null || offset < lane.behindFrom || (scan.rules.hasDelays() && batch.dueMs(batch.indexFrom(offset)) != 0)) {
+                if (lane == null
+                        || offset < lane.behindFrom
+                        || (scan.rules.hasDelays() && batch.dueMs(batch.indexFrom(offset)) != 0)) {
                     keyHashes.put(offset, keyHash);
                 }
             }

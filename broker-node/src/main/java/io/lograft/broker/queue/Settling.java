@@ -22,7 +22,8 @@ final class Settling {
     private final DeadLetters deadLetters;
     private final Supplier<QueuePolicy> policy;
 
-    Settling(QueueLog log, Unfinished unfinished, Leases leases, DeadLetters deadLetters, Supplier<QueuePolicy> policy) {
+    Settling(
+            QueueLog log, Unfinished unfinished, Leases leases, DeadLetters deadLetters, Supplier<QueuePolicy> policy) {
         this.log = log;
         this.unfinished = unfinished;
         this.leases = leases;
@@ -38,7 +39,8 @@ final class Settling {
         if (malformed.isPresent()) {
             return malformed.get();
         }
-        if (!policy.get().allowsRenewal() && settlements.stream().anyMatch(one -> one.kind() == Settlement.Kind.RENEW)) {
+        if (!policy.get().allowsRenewal()
+                && settlements.stream().anyMatch(one -> one.kind() == Settlement.Kind.RENEW)) {
             return Settled.refused(ErrorCode.INVALID_REQUEST, "the queue has share.renew.acknowledge.enable=false");
         }
         List<OffsetSpan> lost = new ArrayList<>();
@@ -96,7 +98,8 @@ final class Settling {
 
     static boolean isHeld(OpenRecord record, LeaseHolder holder) {
         return record.lease != null
-                && (record.lease.holder == holder || record.lease.holder.member().equals(holder.member()));
+                && (record.lease.holder == holder
+                        || record.lease.holder.member().equals(holder.member()));
     }
 
     private void apply(Settlement settlement, OpenRecord record, Leases.Lease renewed, long wallMs) {

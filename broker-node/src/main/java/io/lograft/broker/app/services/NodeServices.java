@@ -100,7 +100,7 @@ public final class NodeServices {
         services.addAll(List.of(
                 parts.followers(),
                 shared.transactionCoordinators().peerService(),
- shared.queues().peerService(),
+                shared.queues().peerService(),
                 new ProduceServiceApi(
                         new ProduceServiceApi.Environment(
                                 shared.intakes(),

@@ -1,8 +1,5 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.runtime.QueueSettings;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.broker.api.quorum.QuorumMessages;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.GroupConfig;
@@ -10,6 +7,8 @@ import io.lograft.broker.app.config.TransactionConfig;
 import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.QueueSettings;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.LeadershipBarrier;
@@ -25,6 +24,7 @@ import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.InternalTopic;
 
 /** The services for the clients of every protocol; made once for a broker. */
@@ -66,7 +66,8 @@ public record SharedServices(
                         offsetsTopic),
                 parts.clients().coordinating(),
                 parts.config().transactions().settings());
-        ProduceIntake.Environment intakes = new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec());
+        ProduceIntake.Environment intakes =
+                new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec());
         PartitionReader reader = new PartitionReader(
                 parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, ReadSource.LOCAL);
         return new SharedServices(
@@ -82,7 +83,14 @@ public record SharedServices(
                 new TransactionCoordination(
                         transactions, parts.coordinators(), parts.registry(), producerIds, session::image),
                 transactions,
- queues(parts, new QueueLeaders.Local(intakes, reader, offsets, threads.queue(), Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE_BYTE)),
+                queues(
+                        parts,
+                        new QueueLeaders.Local(
+                                intakes,
+                                reader,
+                                offsets,
+                                threads.queue(),
+                                Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE_BYTE)),
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }

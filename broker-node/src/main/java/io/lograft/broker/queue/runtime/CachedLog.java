@@ -46,7 +46,9 @@ final class CachedLog implements QueueLog {
         }
 
         long sizeBytes() {
-            return ENTRY_BYTES + batch.header().sizeBytes() + (long) DECODED_RECORD_BYTES * batch.header().recordCount();
+            return ENTRY_BYTES
+                    + batch.header().sizeBytes()
+                    + (long) DECODED_RECORD_BYTES * batch.header().recordCount();
         }
     }
 
@@ -69,7 +71,7 @@ final class CachedLog implements QueueLog {
     private ReadCursor preparing;
 
     private long preparingOffset;
- private long preparingSinceMs;
+    private long preparingSinceMs;
     private String failure = "";
     private long failedAtMs;
 
@@ -138,7 +140,7 @@ final class CachedLog implements QueueLog {
         if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
             preparing = cursor;
             preparingOffset = offset;
- preparingSinceMs = loop.clock().nowMs();
+            preparingSinceMs = loop.clock().nowMs();
         } else {
             end(cursor);
         }

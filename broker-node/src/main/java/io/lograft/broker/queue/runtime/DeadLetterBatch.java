@@ -48,7 +48,8 @@ record DeadLetterBatch(String queue, TopicPartition source, long producerId) {
         for (DeadLetter letter : letters) {
             Optional<DecodedRecord> record =
                     letter.content().filter(any -> content == Content.WHOLE || content == Content.WITHOUT_VALUE);
-            List<RecordHeader> headers = new ArrayList<>(record.map(DecodedRecord::headers).orElse(List.of()));
+            List<RecordHeader> headers =
+                    new ArrayList<>(record.map(DecodedRecord::headers).orElse(List.of()));
             headers.removeIf(header -> header.key().startsWith(PREFIX));
             headers.add(header("topic", source.topic()));
             headers.add(header("partition", source.partition()));
@@ -56,7 +57,8 @@ record DeadLetterBatch(String queue, TopicPartition source, long producerId) {
             headers.add(header("group", queue));
             headers.add(header("delivery.count", letter.attempts()));
             headers.add(header("message", letter.reason() + content.remark));
-            byte[] value = content == Content.WHOLE ? record.map(DecodedRecord::value).orElse(null) : null;
+            byte[] value =
+                    content == Content.WHOLE ? record.map(DecodedRecord::value).orElse(null) : null;
             batch.append(wallMs, record.map(DecodedRecord::key).orElse(null), value, headers);
         }
         long sequence = letters.getFirst().sequence();

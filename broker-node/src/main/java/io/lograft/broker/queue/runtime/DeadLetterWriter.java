@@ -55,10 +55,14 @@ final class DeadLetterWriter {
         if (topic == null) {
             rest("the topic '" + topicName + "' does not exist");
         } else if (!SettingTable.TAKES_DEAD_LETTERS.ofTopic(topic.configs()).orElse(false)) {
-            rest("the topic '" + topicName + "' lacks the setting " + SettingTable.TAKES_DEAD_LETTERS.topicKey() + "=true");
+            rest("the topic '" + topicName + "' lacks the setting " + SettingTable.TAKES_DEAD_LETTERS.topicKey()
+                    + "=true");
         } else {
-            boolean copies = leadership.context.settings().of(image, leadership.queue, SettingTable.SHARE_DEAD_LETTER_COPY);
-            PartitionId target = new PartitionId(topic.id(), leadership.partition.id().partition() % topic.partitions().size());
+            boolean copies =
+                    leadership.context.settings().of(image, leadership.queue, SettingTable.SHARE_DEAD_LETTER_COPY);
+            PartitionId target = new PartitionId(
+                    topic.id(),
+                    leadership.partition.id().partition() % topic.partitions().size());
             send(target, letters, copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED);
         }
     }
@@ -69,13 +73,17 @@ final class DeadLetterWriter {
                 .setDeadLetters(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
         CompletableFuture<AskAboutQueueResponse> answer = batch.length > QueueLeaders.DEAD_LETTERS_BYTES_MAX
-                ? CompletableFuture.completedFuture(QueueMessages.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
+                ? CompletableFuture.completedFuture(
+                        QueueMessages.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
                 : leadership.context.peers().askLeader(request);
         leadership.when(answer, response -> answered(target, letters, content, response));
     }
 
     private void answered(
-            PartitionId target, List<DeadLetter> letters, DeadLetterBatch.Content content, AskAboutQueueResponse answer) {
+            PartitionId target,
+            List<DeadLetter> letters,
+            DeadLetterBatch.Content content,
+            AskAboutQueueResponse answer) {
         ErrorCode code = QueueMessages.error(answer);
         long last = letters.getLast().sequence();
         if (code == ErrorCode.NONE) {
@@ -110,8 +118,8 @@ final class DeadLetterWriter {
     }
 
     boolean isIdle() {
- return !isBusy;
- }
+        return !isBusy;
+    }
 
     /** Empty if the last attempt did not fail. */
     String obstacle() {

@@ -74,14 +74,17 @@ final class HostedQueue {
         if (known != null && !known.isOver()) {
             return Optional.of(known);
         }
-        PartitionRuntime replica = context.local().intakes().partitions().find(id).orElse(null);
+        PartitionRuntime replica =
+                context.local().intakes().partitions().find(id).orElse(null);
         ReadView view = replica == null ? null : replica.view();
         if (view == null || !view.isLeader()) {
-            Leaderships.Absence absence = context.local().intakes().leaderships().absence(id);
+            Leaderships.Absence absence =
+                    context.local().intakes().leaderships().absence(id);
             refused.accept(new LedPartition.Refusal(absence.code(), absence.message()));
             return Optional.empty();
         }
-        LedPartition made = new LedPartition(new Leadership(context, name, replica, view.leaderEpoch(), loop), this::wake);
+        LedPartition made =
+                new LedPartition(new Leadership(context, name, replica, view.leaderEpoch(), loop), this::wake);
         partitions.put(id, made);
         return Optional.of(made);
     }
@@ -106,7 +109,9 @@ final class HostedQueue {
 
     void release(WorkerSession worker) {
         QueueTime time = time();
-        partitions.values().forEach(partition -> partition.current().ifPresent(loaded -> loaded.core.release(worker, time)));
+        partitions
+                .values()
+                .forEach(partition -> partition.current().ifPresent(loaded -> loaded.core.release(worker, time)));
     }
 
     /** Drops what is loaded of a partition, as its stored state is replaced. */

@@ -32,9 +32,12 @@ final class LeaderCommands {
 
     void run(QueueCommand command) {
         switch (command) {
-            case QueueCommand.Reset reset when reset.offset() < 0 ->
-                answer.accept(QueueReport.refused(ErrorCode.INVALID_REQUEST, "the offset " + reset.offset() + " is negative"));
-            case QueueCommand.Redrive redrive when redrive.offsets().size() > QueueCommand.Redrive.OFFSETS_MAX ->
+            case QueueCommand.Reset reset
+            when reset.offset() < 0 ->
+                answer.accept(QueueReport.refused(
+                        ErrorCode.INVALID_REQUEST, "the offset " + reset.offset() + " is negative"));
+            case QueueCommand.Redrive redrive
+            when redrive.offsets().size() > QueueCommand.Redrive.OFFSETS_MAX ->
                 answer.accept(QueueReport.refused(
                         ErrorCode.INVALID_REQUEST,
                         "one command redrives " + QueueCommand.Redrive.OFFSETS_MAX + " records at most"));
@@ -73,12 +76,16 @@ final class LeaderCommands {
         ReadView view = leadership.partition.view();
         long offset = Math.max(askedOffset, view.logStartOffset());
         long endOffset = Math.max(offset, view.highWatermark());
-        int epoch = offset > view.highWatermark() ? -1 : leadership.partition.log().epochAt(offset - 1);
-        ByteString state = ByteString.copyFrom(QueueHead.at(offset, epoch, queue.policy().rules()).encode());
+        int epoch =
+                offset > view.highWatermark() ? -1 : leadership.partition.log().epochAt(offset - 1);
+        ByteString state = ByteString.copyFrom(
+                QueueHead.at(offset, epoch, queue.policy().rules()).encode());
         QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "");
-        leadership.enrolment().ifPresentOrElse(
-                enrolment -> ask(leadership, enrolment, () -> replace(leadership, state, status)),
-                () -> answer.accept(QueueReport.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
+        leadership
+                .enrolment()
+                .ifPresentOrElse(
+                        enrolment -> ask(leadership, enrolment, () -> replace(leadership, state, status)),
+                        () -> answer.accept(QueueReport.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
     }
 
     private void replace(Leadership leadership, ByteString state, QueueStatus status) {
@@ -90,16 +97,20 @@ final class LeaderCommands {
     }
 
     private void ask(Leadership leadership, AskAboutQueueRequest request, Runnable then) {
-        var unused = leadership.context.peers().askStoreAgain(request).thenAccept(response -> leadership.loop.execute(() -> {
-            // Also after a failure, as the store may have taken the request all the same.
-            if (request.hasReset()) {
-                leadership.context.queues().apply(queue.name()).drop(partition);
-            }
-            if (response.hasFailure()) {
-                answer.accept(QueueMessages.report(response));
-            } else {
-                then.run();
-            }
-        }));
+        var unused = leadership
+                .context
+                .peers()
+                .askStoreAgain(request)
+                .thenAccept(response -> leadership.loop.execute(() -> {
+                    // Also after a failure, as the store may have taken the request all the same.
+                    if (request.hasReset()) {
+                        leadership.context.queues().apply(queue.name()).drop(partition);
+                    }
+                    if (response.hasFailure()) {
+                        answer.accept(QueueMessages.report(response));
+                    } else {
+                        then.run();
+                    }
+                }));
     }
 }

@@ -103,7 +103,11 @@ final class LedPartition implements StateLoading.Outcome {
         }
         isLoading = false;
         lastStatus = null;
-        LOG.info("{}: serves from offset {}, with {} open records", leadership, state.head().next(), loaded.core.openCount());
+        LOG.info(
+                "{}: serves from offset {}, with {} open records",
+                leadership,
+                state.head().next(),
+                loaded.core.openCount());
         takeDeferred().forEach(call -> call.work().accept(loaded));
         wake.run();
     }

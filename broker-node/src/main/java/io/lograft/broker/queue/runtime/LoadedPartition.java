@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.ErrorCode;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -29,7 +29,11 @@ final class LoadedPartition {
 
     /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
     LoadedPartition(
-            Leadership leadership, StateLoading.Loaded loaded, QueuePolicy policy, Runnable wake, Consumer<String> fenced) {
+            Leadership leadership,
+            StateLoading.Loaded loaded,
+            QueuePolicy policy,
+            Runnable wake,
+            Consumer<String> fenced) {
         partition = leadership.partition;
         memory = leadership.context.memory();
         log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
-import java.util.function.Function;
 import io.lograft.metadata.image.ClusterImage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -15,4 +15,4 @@ record QueueContext(
         QueueSettings settings,
         QueuePeers peers,
         QueueMemory memory,
- Function<String, HostedQueue> queues) {}
+        Function<String, HostedQueue> queues) {}

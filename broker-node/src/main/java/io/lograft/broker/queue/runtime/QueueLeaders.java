@@ -93,7 +93,8 @@ public final class QueueLeaders implements QueueCoordination {
 
     private QueueLeaders(Cluster cluster, Local local, QueueSettings settings) {
         QueuePeers peers = new QueuePeers(cluster, local.loops().loopFor(0), this::answer);
-        context = new QueueContext(cluster.image(), local, settings, peers, new QueueMemory(local.bytesMax()), this::hosted);
+        context = new QueueContext(
+                cluster.image(), local, settings, peers, new QueueMemory(local.bytesMax()), this::hosted);
         store = new CoordinatorRuntime<>(
                 StoreQuestions.KIND,
                 (partition, inbox) -> new QueueStateShard(this::isDeleted),
@@ -105,12 +106,13 @@ public final class QueueLeaders implements QueueCoordination {
 
     private boolean isDeleted(ByteString topicId, long metadataIndex) {
         ClusterImage image = context.image().get();
-        return image.index() >= metadataIndex && image.topic(TopicId.fromBytes(topicId.toByteArray())).isEmpty();
+        return image.index() >= metadataIndex
+                && image.topic(TopicId.fromBytes(topicId.toByteArray())).isEmpty();
     }
 
     /** Removes the state of deleted topics. */
-    public void imageChanged(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
-        if (CoordinatorRuntime.concernsTopics(before, now, records)) {
+    public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
             store.topicsChanged(QueueStateShard::sweep);
         }
     }
@@ -144,7 +146,9 @@ public final class QueueLeaders implements QueueCoordination {
     @Override
     public CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command) {
         return context.peers()
-                .askLeader(QueueMessages.about(queue, partition).setCommand(QueueMessages.message(command)).build())
+                .askLeader(QueueMessages.about(queue, partition)
+                        .setCommand(QueueMessages.message(command))
+                        .build())
                 .thenApply(QueueMessages::report);
     }
 
@@ -155,9 +159,13 @@ public final class QueueLeaders implements QueueCoordination {
 
     private CompletableFuture<QueueTopics> forget(String queue, List<String> topics) {
         return context.peers()
-                .askStoreAgain(QueueMessages.about(queue).setForget(QueueTopicNames.newBuilder().addAllNames(topics)).build())
+                .askStoreAgain(QueueMessages.about(queue)
+                        .setForget(QueueTopicNames.newBuilder().addAllNames(topics))
+                        .build())
                 .thenApply(answer -> new QueueTopics(
-                        QueueMessages.error(answer), answer.getFailure().getMessage(), List.copyOf(answer.getTopicNamesList())));
+                        QueueMessages.error(answer),
+                        answer.getFailure().getMessage(),
+                        List.copyOf(answer.getTopicNamesList())));
     }
 
     @Override
@@ -209,7 +217,8 @@ public final class QueueLeaders implements QueueCoordination {
             parts.add(part.completeOnTimeout(List.of(), METRICS_WITHIN_MS, TimeUnit.MILLISECONDS));
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(done -> QueueMetrics.text(parts.stream().flatMap(part -> part.join().stream()).toList()));
+                .thenApply(done -> QueueMetrics.text(
+                        parts.stream().flatMap(part -> part.join().stream()).toList()));
     }
 
     /** Answers a question of this broker or another. */
@@ -218,13 +227,17 @@ public final class QueueLeaders implements QueueCoordination {
         if (request.hasDeadLetters()) {
             appendDeadLetters(request, answer);
         } else if (request.hasCommand()) {
-            QueueMessages.command(request.getCommand()).ifPresentOrElse(
-                    command -> onLoop(request.getQueue(), queue -> new LeaderCommands(
-                                    queue,
-                                    QueueMessages.partition(request),
-                                    report -> answer.complete(QueueMessages.message(report)))
-                            .run(command)),
-                    () -> answer.complete(QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
+            QueueMessages.command(request.getCommand())
+                    .ifPresentOrElse(
+                            command -> onLoop(
+                                    request.getQueue(),
+                                    queue -> new LeaderCommands(
+                                                    queue,
+                                                    QueueMessages.partition(request),
+                                                    report -> answer.complete(QueueMessages.message(report)))
+                                            .run(command)),
+                            () -> answer.complete(
+                                    QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
         } else {
             return store.handleAsOfNow(request, new CompletableFuture<>());
         }
@@ -241,9 +254,11 @@ public final class QueueLeaders implements QueueCoordination {
                 SentSequences.NONE,
                 Optional.empty());
         new ProduceIntake(context.local().intakes(), request.getPartition(), () -> {})
-                .accept(batch, (outcome, timeMs) -> answer.complete(
-                        outcome instanceof ProduceOutcome.Refused refused
-                                ? QueueMessages.refusal(refused.code(), refused.message())
-                                : AskAboutQueueResponse.getDefaultInstance()));
+                .accept(
+                        batch,
+                        (outcome, timeMs) -> answer.complete(
+                                outcome instanceof ProduceOutcome.Refused refused
+                                        ? QueueMessages.refusal(refused.code(), refused.message())
+                                        : AskAboutQueueResponse.getDefaultInstance()));
     }
 }

@@ -40,7 +40,9 @@ final class QueueMessages {
     }
 
     static ErrorCode error(AskAboutQueueResponse response) {
-        return response.hasFailure() ? ErrorCodes.fromProto(response.getFailure().getCode()) : ErrorCode.NONE;
+        return response.hasFailure()
+                ? ErrorCodes.fromProto(response.getFailure().getCode())
+                : ErrorCode.NONE;
     }
 
     static AskAboutQueueResponse refusal(ErrorCode code, String message) {
@@ -113,7 +115,8 @@ final class QueueMessages {
                         .setExpired(status.expired())
                         .setOldestAgeMs(status.oldestAgeMs())
                         .setObstacle(status.obstacle()))
-                .addAllHoldups(report.holdups().stream().map(QueueMessages::message).toList())
+                .addAllHoldups(
+                        report.holdups().stream().map(QueueMessages::message).toList())
                 .setChangedCount(report.changedCount())
                 .build();
     }

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
  */
 final class QueuePeers {
     private static final long WATCH_MS = 250;
- private static final long AGAIN_AFTER_MS = 50;
- private static final long PATIENCE_MS = 3_000;
+    private static final long AGAIN_AFTER_MS = 50;
+    private static final long PATIENCE_MS = 3_000;
 
     /** Longer than a leader tries to load a queue, or a store waits for a commit. */
     private static final long ANSWER_WITHIN_MS = 8_000;
@@ -53,14 +53,19 @@ final class QueuePeers {
         String key = StoreQuestions.keyOf(request);
         Supplier<CoordinatorLocation> route = () -> cluster.topic().locate(key);
         ClusterImage image = cluster.image().get();
-        boolean hasTopic = image.topic(InternalTopic.QUEUES.topicName()).flatMap(TopicImage::internalTopic).isPresent();
+        boolean hasTopic = image.topic(InternalTopic.QUEUES.topicName())
+                .flatMap(TopicImage::internalTopic)
+                .isPresent();
         if (hasTopic || image.clusterId().isEmpty() || request.hasWrite() || request.hasReadPages()) {
             return ask(request, route);
         }
-        if (request.getLoad().getCreates() || request.hasEnrol() || !request.getReset().getState().isEmpty()) {
+        if (request.getLoad().getCreates()
+                || request.hasEnrol()
+                || !request.getReset().getState().isEmpty()) {
             return cluster.topic()
                     .find(key)
-                    .thenCompose(found -> ask(request, found instanceof CoordinatorLocation.Found ? route : () -> found));
+                    .thenCompose(
+                            found -> ask(request, found instanceof CoordinatorLocation.Found ? route : () -> found));
         }
         return CompletableFuture.completedFuture(AskAboutQueueResponse.getDefaultInstance());
     }
@@ -72,7 +77,8 @@ final class QueuePeers {
         return answer;
     }
 
-    private void askStoreUntil(long untilMs, AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
+    private void askStoreUntil(
+            long untilMs, AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
         var unused = askStore(request).thenAccept(response -> {
             ErrorCode code = QueueMessages.error(response);
             boolean isAway = code == ErrorCode.NOT_COORDINATOR || code == ErrorCode.COORDINATOR_NOT_AVAILABLE;

@@ -74,7 +74,11 @@ final class StateLoading {
         this.leadership = leadership;
         this.starts = starts;
         this.outcome = outcome;
-        this.rules = leadership.context.settings().policy(leadership.image(), leadership.queue).rules();
+        this.rules = leadership
+                .context
+                .settings()
+                .policy(leadership.image(), leadership.queue)
+                .rules();
     }
 
     void begin() {
@@ -92,10 +96,12 @@ final class StateLoading {
     }
 
     private void pagesRead(AskAboutQueueResponse answer) {
-        answer.getPagesList().forEach(page -> pages.put(page.getNumber(), page.getContent().asReadOnlyByteBuffer()));
+        answer.getPagesList()
+                .forEach(page -> pages.put(page.getNumber(), page.getContent().asReadOnlyByteBuffer()));
         if (answer.getHasMorePages()) {
-            QueuePagesRead.Builder read =
-                    QueuePagesRead.newBuilder().setFence(first.getHead().getFence()).setFromPage(pages.lastKey() + 1);
+            QueuePagesRead.Builder read = QueuePagesRead.newBuilder()
+                    .setFence(first.getHead().getFence())
+                    .setFromPage(pages.lastKey() + 1);
             ask(leadership.question().setReadPages(read).build(), deadlineMs(), this::pagesRead);
         } else if (!first.getHead().getState().isEmpty()) {
             resume();
@@ -138,7 +144,13 @@ final class StateLoading {
                     || id.partition() >= answer.getFirstSeen().getPartitionCount();
             OffsetQuestion.Position position = isAddedLater
                     ? new OffsetQuestion.Position.Earliest()
-                    : leadership.context.settings().start(leadership.image(), leadership.queue, leadership.loop.clock().wallMs());
+                    : leadership
+                            .context
+                            .settings()
+                            .start(
+                                    leadership.image(),
+                                    leadership.queue,
+                                    leadership.loop.clock().wallMs());
             // The end as of the first request counts: storing may take a while, and records come meanwhile.
             if (position instanceof OffsetQuestion.Position.Latest) {
                 storeStart(endOffset);

@@ -60,7 +60,8 @@ final class StateWriter {
         if (core.isStored(core.awaitedChange())) {
             answer.accept(ErrorCode.NONE, "");
         } else {
-            waiting.add(new Waiting(core.awaitedChange(), leadership.loop.clock().nowMs() + ANSWER_WITHIN_MS, answer));
+            waiting.add(
+                    new Waiting(core.awaitedChange(), leadership.loop.clock().nowMs() + ANSWER_WITHIN_MS, answer));
         }
     }
 
@@ -81,8 +82,9 @@ final class StateWriter {
                 .setFence(fence)
                 .setNumber(++writeCount)
                 .setState(ByteString.copyFrom(write.head().encode()));
-        write.pages().forEach((number, bytes) -> message.addPages(
-                QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
+        write.pages()
+                .forEach((number, bytes) -> message.addPages(
+                        QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
         return leadership.question().setWrite(message).build();
     }
 

@@ -110,7 +110,8 @@ final class WaitingWorkers {
         // Each call begins at another partition, so that a busy one does not starve the rest.
         int first = wait.worker.nextTurn();
         for (int i = 0; i < demand.partitions().size(); i++) {
-            PartitionId id = demand.partitions().get((first + i) % demand.partitions().size());
+            PartitionId id =
+                    demand.partitions().get((first + i) % demand.partitions().size());
             LoadedPartition loaded = dry.contains(id) ? null : serving(id, time, answer);
             if (loaded == null) {
                 continue;
@@ -129,7 +130,13 @@ final class WaitingWorkers {
                     noteEmpty(id, loaded, records == 0);
                     continue;
                 }
-                Acquired acquired = new Acquired(id, ErrorCode.NONE, "", grant.batches(), grant.spans(), queue.policy().leaseMs());
+                Acquired acquired = new Acquired(
+                        id,
+                        ErrorCode.NONE,
+                        "",
+                        grant.batches(),
+                        grant.spans(),
+                        queue.policy().leaseMs());
                 answer.add(acquired);
                 loaded.countSent(acquired.sizeBytes());
                 records = grant.isSuspect() ? Integer.MAX_VALUE : records + acquired.recordCount();
@@ -149,14 +156,22 @@ final class WaitingWorkers {
         if (partition == null) {
             return null;
         }
-        if (partition.leadership().partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())) {
+        if (partition
+                .leadership()
+                .partition
+                .topicPartition()
+                .topic()
+                .equals(queue.policy().deadLetterTopic())) {
             refuse.accept(new LedPartition.Refusal(
                     ErrorCode.INVALID_REQUEST, partition.leadership() + ": a queue cannot read its own dead letters"));
             return null;
         }
         partition.use(true, time);
         partition.refusal().ifPresent(refuse);
-        return partition.current().filter(loaded -> !loaded.awaitsReclaims(time)).orElse(null);
+        return partition
+                .current()
+                .filter(loaded -> !loaded.awaitsReclaims(time))
+                .orElse(null);
     }
 
     private void notice(PartitionId id, LoadedPartition loaded, QueueTime time, List<Acquired> answer) {

@@ -66,8 +66,9 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
         return change(partition, (loaded, time) -> {
             // The same broker may lead in a new epoch, and then the worker has had no cause to reclaim.
             if (kind() == WorkerKind.NATIVE && loaded.awaitsReclaims(time) && !isClosed) {
-                List<OffsetSpan> spans =
-                        settlements.stream().map(one -> new OffsetSpan(one.first(), one.last())).toList();
+                List<OffsetSpan> spans = settlements.stream()
+                        .map(one -> new OffsetSpan(one.first(), one.last()))
+                        .toList();
                 loaded.core.reclaim(this, spans, time);
             }
             return loaded.core.settle(this, settlements, time);
@@ -78,10 +79,12 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
     public CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets) {
         return change(
                 partition,
-                (loaded, time) -> isClosed ? new Settled(ErrorCode.NONE, "", offsets) : loaded.core.reclaim(this, offsets, time));
+                (loaded, time) ->
+                        isClosed ? new Settled(ErrorCode.NONE, "", offsets) : loaded.core.reclaim(this, offsets, time));
     }
 
-    private CompletableFuture<Settled> change(PartitionId partition, BiFunction<LoadedPartition, QueueTime, Settled> call) {
+    private CompletableFuture<Settled> change(
+            PartitionId partition, BiFunction<LoadedPartition, QueueTime, Settled> call) {
         CompletableFuture<Settled> answer = new CompletableFuture<>();
         onLoop.accept(queue -> queue.withState(
                 partition,
@@ -95,8 +98,8 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
                                 answer.complete(code == ErrorCode.NONE ? settled : Settled.refused(code, message)));
                     }
                 },
-                why -> answer.complete(
-                        Settled.refused(why.code() == ErrorCode.NONE ? ErrorCode.LEASE_LOST : why.code(), why.message()))));
+                why -> answer.complete(Settled.refused(
+                        why.code() == ErrorCode.NONE ? ErrorCode.LEASE_LOST : why.code(), why.message()))));
         return answer;
     }
 

@@ -116,7 +116,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     private AskAboutQueueResponse.Builder pages(QueueLogKey key, QueueHeadValue head, long fromPage) {
         AskAboutQueueResponse.Builder answer = AskAboutQueueResponse.newBuilder();
         int bytes = 0;
-        for (var page : stored.pages(StoredQueues.pagesKey(key, head)).tailMap(fromPage).entrySet()) {
+        for (var page :
+                stored.pages(StoredQueues.pagesKey(key, head)).tailMap(fromPage).entrySet()) {
             if (bytes >= READ_BYTES) {
                 return answer.setHasMorePages(true);
             }
@@ -139,10 +140,14 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         for (QueuePage page : write.getPagesList()) {
             // A page that was opened and finished between two writes needs no tombstone.
             if (!page.getContent().isEmpty() || stored.pages(pagesKey).containsKey(page.getNumber())) {
-                records.add(change(pagesKey.toBuilder().setPage(page.getNumber()).build(), page.getContent()));
+                records.add(
+                        change(pagesKey.toBuilder().setPage(page.getNumber()).build(), page.getContent()));
             }
         }
-        QueueHeadValue written = head.toBuilder().setWriteCount(write.getNumber()).setState(write.getState()).build();
+        QueueHeadValue written = head.toBuilder()
+                .setWriteCount(write.getNumber())
+                .setState(write.getState())
+                .build();
         records.add(change(key, written.toByteString()));
         turn.appendWhole(records);
         return DONE;
@@ -176,7 +181,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     private AskAboutQueueResponse enrol(
             String queue, QueueTopicEnrolment enrolment, ShardTurn<AskAboutQueueResponse> turn) {
         if (!stored.topics(queue).containsKey(enrolment.getName())) {
-            turn.append(List.of(change(topicKey(queue, enrolment.getName()), enrolment.getTopic().toByteString())));
+            turn.append(List.of(change(
+                    topicKey(queue, enrolment.getName()), enrolment.getTopic().toByteString())));
         }
         return AskAboutQueueResponse.newBuilder()
                 .setFirstSeen(stored.topics(queue).getOrDefault(enrolment.getName(), enrolment.getTopic()))
@@ -189,7 +195,9 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 turn.append(List.of(change(topicKey(queue, name), ByteString.EMPTY)));
             }
         }
-        return AskAboutQueueResponse.newBuilder().addAllTopicNames(stored.topics(queue).keySet()).build();
+        return AskAboutQueueResponse.newBuilder()
+                .addAllTopicNames(stored.topics(queue).keySet())
+                .build();
     }
 
     private static QueueLogKey topicKey(String queue, String name) {

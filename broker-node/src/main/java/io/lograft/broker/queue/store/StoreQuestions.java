@@ -19,8 +19,8 @@ public final class StoreQuestions implements CoordinatorKind<AskAboutQueueReques
     public static String keyOf(AskAboutQueueRequest request) {
         return request.getTopicId().isEmpty()
                 ? request.getQueue()
-                : request.getQueue() + ":" + HexFormat.of().formatHex(request.getTopicId().toByteArray()) + ":"
-                        + request.getPartition();
+                : request.getQueue() + ":"
+                        + HexFormat.of().formatHex(request.getTopicId().toByteArray()) + ":" + request.getPartition();
     }
 
     @Override
@@ -35,7 +35,9 @@ public final class StoreQuestions implements CoordinatorKind<AskAboutQueueReques
 
     @Override
     public AskAboutQueueResponse refusal(ErrorCode code, String message) {
-        return AskAboutQueueResponse.newBuilder().setFailure(ErrorCodes.failure(code, message)).build();
+        return AskAboutQueueResponse.newBuilder()
+                .setFailure(ErrorCodes.failure(code, message))
+                .build();
     }
 
     @Override

@@ -124,7 +124,8 @@ final class LogEffects {
         }
         InternalTopic topic = internalTopic.orElse(null);
         return (topic == InternalTopic.TRANSACTIONS && room.takeFromHalfOfReserve(sizeBytes))
-                || ((topic == InternalTopic.OFFSETS || topic == InternalTopic.QUEUES) && room.takeFromQuarterOfReserve(sizeBytes));
+                || ((topic == InternalTopic.OFFSETS || topic == InternalTopic.QUEUES)
+                        && room.takeFromQuarterOfReserve(sizeBytes));
     }
 
     /** Markers may use the disk's reserve: an open transaction stops readers. */
