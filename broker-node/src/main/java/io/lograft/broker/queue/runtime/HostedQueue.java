@@ -34,7 +34,7 @@ final class HostedQueue {
     private final Map<PartitionId, LedPartition> partitions = new LinkedHashMap<>();
     private final WaitingWorkers waiting;
     private final AtomicBoolean isRoundAsked = new AtomicBoolean();
-    private ClusterImage policyImage;
+    private long policyIndex = Long.MIN_VALUE;
     private QueuePolicy policy;
     private long timerDueMs = Long.MAX_VALUE;
 
@@ -61,9 +61,9 @@ final class HostedQueue {
 
     QueuePolicy policy() {
         ClusterImage image = context.image().get();
-        if (image != policyImage) {
+        if (image.index() != policyIndex) {
             policy = context.settings().policy(image, name);
-            policyImage = image;
+            policyIndex = image.index();
         }
         return policy;
     }
