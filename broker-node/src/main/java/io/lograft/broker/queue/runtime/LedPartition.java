@@ -54,8 +54,7 @@ final class LedPartition implements StateLoading.Outcome {
     /** {@code wake} must take calls from any thread. */
     LedPartition(Leadership leadership, Runnable wake) {
         this.leadership = leadership;
-        // Several partitions share the callback, and each needs a watcher of its own.
-        this.wake = wake::run;
+        this.wake = wake;
         leadership.partition.watch(this.wake);
     }
 
