@@ -64,7 +64,7 @@ final class Leases {
     }
 
     List<OpenRecord> heldBy(LeaseHolder holder) {
-        return recordsOf(byEnd.stream().filter(lease -> lease.holder == holder));
+        return recordsOf(byEnd.stream().filter(lease -> lease.holder.equals(holder)));
     }
 
     private static List<OpenRecord> recordsOf(Stream<Lease> leases) {

@@ -156,13 +156,13 @@ final class LogScan {
         return lanes.hungriest() != null;
     }
 
-    private void refill(QueueBatch batch, long stretchFrom, long from, long wallMs) {
-        for (int index = batch.indexFrom(from); index < batch.count() && batch.offset(index) < next; index++) {
+    private void refill(QueueBatch batch, long from, long fromOffset, long wallMs) {
+        for (int index = batch.indexFrom(fromOffset); index < batch.count() && batch.offset(index) < next; index++) {
             long offset = batch.offset(index);
             KeyLane lane = lanes.find(batch.keyHash(index));
             // A key whose search stands before the stretch may have records there, which must not be overtaken.
             boolean isAwaited = lane != null
-                    && lane.searchFrom >= stretchFrom
+                    && lane.searchFrom >= from
                     && lane.searchFrom <= offset
                     && lane.stoppedAt < 0
                     && dueMs(batch, index) == 0;

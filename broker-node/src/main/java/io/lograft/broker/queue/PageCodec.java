@@ -31,7 +31,8 @@ final class PageCodec {
             OpenRecord record = page.at(slot);
             size += RECORD_BYTES_MAX + (record.sequence == 0 ? 0 : 3 * record.reason.length());
         }
-        ByteBuffer out = ByteBuffer.allocate(size).put(VERSION);
+        ByteBuffer out = ByteBuffer.allocate(size);
+        out.put(VERSION);
         for (long word : open) {
             out.putLong(word);
         }

@@ -207,7 +207,7 @@ public final class QueuePartition {
         }
         KeyLane lane = record.lane;
         boolean followsOwn =
-                lane != null && lane.leasedCount > 0 && lane.holder == lease.holder && lane.next() == record;
+                lane != null && lane.leasedCount > 0 && lease.holder.equals(lane.holder) && lane.next() == record;
         if ((record.state == OpenRecord.State.READY || followsOwn) && leasedCount() < policy.leasesMax()) {
             unfinished.lease(record, lease.holder);
         } else if (!Settling.isHeld(record, lease.holder)) {

@@ -97,9 +97,7 @@ final class Settling {
     }
 
     static boolean isHeld(OpenRecord record, LeaseHolder holder) {
-        return record.lease != null
-                && (record.lease.holder == holder
-                        || record.lease.holder.member().equals(holder.member()));
+        return record.lease != null && record.lease.holder.member().equals(holder.member());
     }
 
     private void apply(Settlement settlement, OpenRecord record, Leases.Lease renewed, long wallMs) {
