@@ -115,6 +115,8 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule REPLICA_RUNTIME = mayUseOnly(
             "replica.runtime",
+            ROOT + "remote",
+            "io.lograft.metadata.command",
             ROOT + "concurrent",
             ROOT + "log",
             ROOT + "log.compact",
@@ -140,6 +142,47 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule REMOTE_FORMATS =
             mayUseOnly("remote.format", ROOT + "log.state", ROOT + "remote.store", METADATA, RECORD);
+
+    @ArchTest
+    static final ArchRule REMOTE_LOGS = mayUseOnly(
+            "remote",
+            ROOT + "invariant",
+            ROOT + "log.compact",
+            ROOT + "log.config",
+            ROOT + "log.retention",
+            ROOT + "remote.format",
+            ROOT + "remote.store",
+            METADATA);
+
+    @ArchTest
+    static final ArchRule UPLOADS = mayUseOnly(
+            "remote.runtime",
+            ROOT + "concurrent",
+            ROOT + "log",
+            ROOT + "log.config",
+            ROOT + "log.state",
+            ROOT + "remote",
+            ROOT + "remote.format",
+            ROOT + "remote.store",
+            ROOT + "replica.runtime",
+            ROOT + "statemachine",
+            METADATA,
+            RECORD,
+            LOGGER);
+
+    @ArchTest
+    static final ArchRule REMOTE_READS = mayUseOnly(
+            "remote.read",
+            ROOT + "concurrent",
+            ROOT + "log",
+            ROOT + "log.state",
+            ROOT + "remote.format",
+            ROOT + "remote.store",
+            ROOT + "replica.runtime",
+            ROOT + "service.offset",
+            ROOT + "service.read",
+            RECORD,
+            LOGGER);
 
     @ArchTest
     static final ArchRule INVARIANTS = mayUseOnly("invariant");
@@ -418,6 +461,9 @@ final class BrokerArchitectureTest {
     static final ArchRule DUMPS = mayUseOnly(
             "dump",
             ROOT + "dump.format",
+            ROOT + "remote.format",
+            ROOT + "remote.store",
+            "io.lograft.metadata.command",
             ROOT + "group",
             ROOT + "group.runtime",
             ROOT + "log.io",

@@ -143,11 +143,29 @@ final class DescribeTopicCommand extends ClusterVerb {
                         cell(partition, TopicDescription.Log::sizeBytes),
                         ClusterJson.state(topic, partition)));
         out.print(table);
+        printRemote(out, shown(topic));
         shown(topic).stream()
                 .filter(ClusterJson::isHeldBack)
                 .forEach(partition -> out.println("partition " + partition.number()
                         + " has an open transaction; its last stable offset is "
                         + cell(partition, TopicDescription.Log::lastStableOffset)));
+    }
+
+    private static void printRemote(ResultStream out, List<TopicDescription.Partition> partitions) {
+        Table table = new Table("PARTITION", "LOCAL-START", "REMOTE-END", "REMOTE-BYTES");
+        boolean hasRows = false;
+        for (TopicDescription.Partition partition : partitions) {
+            TopicDescription.Remote remote =
+                    partition.log().flatMap(TopicDescription.Log::remote).orElse(null);
+            if (remote != null) {
+                table.row(partition.number(), remote.localStart(), remote.end(), remote.sizeBytes());
+                hasRows = true;
+            }
+        }
+        if (hasRows) {
+            out.println("in remote storage:");
+            out.print(table);
+        }
     }
 
     private static String cell(TopicDescription.Partition partition, ToLongFunction<TopicDescription.Log> value) {

@@ -103,7 +103,11 @@ final class AdminReplies {
                 state.getHighWatermark(),
                 state.getLogEndOffset(),
                 state.getSizeBytes(),
-                state.hasLastStableOffset() ? state.getLastStableOffset() : state.getHighWatermark());
+                state.hasLastStableOffset() ? state.getLastStableOffset() : state.getHighWatermark(),
+                state.hasRemoteEndOffset()
+                        ? Optional.of(new TopicDescription.Remote(
+                                state.getLocalStartOffset(), state.getRemoteEndOffset(), state.getRemoteBytes()))
+                        : Optional.empty());
     }
 
     static ClusterDescription cluster(DescribeClusterResponse cluster) {

@@ -95,13 +95,37 @@ public record TopicDescription(
      * @param highWatermark records below this offset are committed
      * @param logEnd offset that the next record gets
      * @param lastStableOffset where the oldest open transaction begins, or else the high watermark
+     * @param remote empty unless the partition uses remote storage
      */
-    public record Log(long logStart, long highWatermark, long logEnd, long sizeBytes, long lastStableOffset) {
+    public record Log(
+            long logStart,
+            long highWatermark,
+            long logEnd,
+            long sizeBytes,
+            long lastStableOffset,
+            Optional<Remote> remote) {
+        /** Without remote storage. */
+        public Log(long logStart, long highWatermark, long logEnd, long sizeBytes, long lastStableOffset) {
+            this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, Optional.empty());
+        }
+
         /** Without an open transaction. */
         public Log(long logStart, long highWatermark, long logEnd, long sizeBytes) {
             this(logStart, highWatermark, logEnd, sizeBytes, highWatermark);
         }
     }
+
+    /**
+     * What a partition has in remote storage.
+     *
+     * <pre>{@code
+     * log.remote().ifPresent(remote -> System.out.println(log.highWatermark() - remote.end() + " records to upload"));
+     * }</pre>
+     *
+     * @param localStart offset of the oldest record on the leader's disk
+     * @param end offset after the last uploaded record
+     */
+    public record Remote(long localStart, long end, long sizeBytes) {}
 
     /**
      * A partition's replicas are on their way to others. Until all of the target are in sync it has the former ones as

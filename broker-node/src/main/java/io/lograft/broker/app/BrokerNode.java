@@ -18,6 +18,7 @@ import io.lograft.broker.app.member.ClusterMemberSettings;
 import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.app.process.Resources;
+import io.lograft.broker.app.remote.RemoteStorage;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
@@ -92,6 +93,7 @@ public final class BrokerNode implements AutoCloseable {
     private final ClusterMember member;
     private final BrokerSession session;
     private final Compactor compactor;
+    private final RemoteStorage remote;
     private final ControllerNode controller;
     private final LogServiceApi logService;
     private final Endpoints endpoints;
@@ -159,6 +161,7 @@ public final class BrokerNode implements AutoCloseable {
         metadataLoop = member.loop();
         fetchLoops = systemThreads.loops("fetch", LOOPS, member.clocks());
         compactor = compactor(fatal);
+        remote = new RemoteStorage(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
@@ -187,7 +190,8 @@ public final class BrokerNode implements AutoCloseable {
                 fetchLoops,
                 systemThreads.loops("codec", LOOPS, member.clocks()),
                 systemThreads.loops("queue", LOOPS, member.clocks()));
-        sharedServices = SharedServices.of(serviceParts, threads);
+
+        sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
@@ -365,6 +369,7 @@ public final class BrokerNode implements AutoCloseable {
         controller.close();
         member.peers().close();
         security.close();
+        remote.close();
         systemThreads.close();
         storages.close();
         transport.close();

@@ -4,8 +4,10 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
+import io.lograft.broker.replica.runtime.RemoteSpec;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.broker.validation.WriteBan;
@@ -68,7 +70,10 @@ final class Configurations {
                 log.cleanup().compacts() ? rules.requiringKeys() : rules,
                 configuration,
                 joining(partition),
-                topic.internal());
+                topic.internal(),
+                RemoteSpec.of(
+                        TierConfig.of(topic.configs()),
+                        image.remote().log(new PartitionId(topic.id(), partition.partition()))));
     }
 
     private static Optional<WriteBan> ban(TopicImage topic, Optional<TopicLink> link) {

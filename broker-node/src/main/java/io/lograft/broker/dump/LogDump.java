@@ -46,6 +46,10 @@ public final class LogDump {
         List<String> names = ReadOnlyFiles.list(path).orElse(List.of());
         if (MetadataDump.isMetadata(path)) {
             new MetadataDump(out).dump(path);
+        } else if (names.stream().anyMatch(RemoteDump::isRemote)) {
+            for (String name : names.stream().filter(RemoteDump::isRemote).toList()) {
+                RemoteDump.dump(out, path + "/" + name);
+            }
         } else if (isPartition(names)) {
             PartitionDump.dump(out, path);
         } else if (isLogDirectory(names)) {
@@ -106,7 +110,9 @@ public final class LogDump {
         if (SideFiles.dump(out, path)) {
             return;
         }
-        if (MetadataDump.isRaftLog(name)) {
+        if (RemoteDump.isRemote(name)) {
+            RemoteDump.dump(out, path);
+        } else if (MetadataDump.isRaftLog(name)) {
             new MetadataDump(out).dumpRaftLog(path);
         } else if (base.isPresent() && isIndex(name)) {
             index(path, name, base.getAsLong());

@@ -14,6 +14,7 @@ import io.lograft.record.BatchValidator;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,16 @@ final class SegmentDump {
         this.options = out.options();
         this.surroundings = surroundings;
         this.checks = checks;
+    }
+
+    /** Shows or checks the batches with which a file begins. They stand alone, and none may be torn. */
+    static void dumpBatches(DumpOutput out, ReadOnlyFile file, long baseOffset, long sizeBytes) throws IOException {
+        PartitionContext alone =
+                new PartitionContext(FileNames.parent(file.path()), List.of(), true, 0, 0, 0, Optional.empty());
+        SegmentDump dump = new SegmentDump(out, alone, new LogChecks(out, alone));
+        dump.path = file.path();
+        dump.base = baseOffset;
+        dump.walk(file, 0, sizeBytes, Optional.empty());
     }
 
     /** Shows or checks the segment; false where its end is torn, so that nothing can follow. */

@@ -9,6 +9,7 @@ import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
@@ -40,6 +41,7 @@ public final class PartitionLog {
     private final LogAppender appender;
     private final LogTruncation truncation;
     private final LogUpkeep upkeep;
+    private volatile RemoteSpan remote = RemoteSpan.NONE;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
@@ -208,7 +210,23 @@ public final class PartitionLog {
         return LogReader.consistently(contents::view, v -> LogTimes.findGreatest(v, endOffsetExclusive));
     }
 
-    /** Any thread. */
+    /** Tells the log what precedes it in remote storage. */
+    public void remoteChanged(RemoteSpan committed) {
+        remote = committed;
+    }
+
+    /** Any thread. Read it after {@link #logStartOffset}, which passes only what was committed before. */
+    public RemoteSpan remote() {
+        return remote;
+    }
+
+    /** Any thread. Where the partition starts for clients: below the log start if older records are in remote storage. */
+    public long firstOffset() {
+        long localStart = logStartOffset();
+        return remote.firstOffset(localStart);
+    }
+
+    /** Any thread. The first offset on this broker's disk. */
     public long logStartOffset() {
         return contents.view().logStartOffset();
     }
@@ -233,9 +251,12 @@ public final class PartitionLog {
         return contents.view().epochs().starts();
     }
 
-    /** Any thread. Epoch of the record at this offset, -1 if the log has none there. */
+    /** Any thread. Epoch of the record at this offset, also in remote storage; -1 if there is none, or it is not known. */
     public int epochAt(long offset) {
         LogView view = contents.view();
+        if (offset < view.logStartOffset() && remote.hasRecords()) {
+            return remote.epochAt(offset);
+        }
         return offset < view.logEndOffset() ? view.epochs().epochAt(offset) : -1;
     }
 

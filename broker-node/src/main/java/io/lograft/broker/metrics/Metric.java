@@ -340,6 +340,35 @@ public enum Metric {
             Section.COMPACTION, Type.COUNTER, "lograft_compaction_read_records", "Records that compactions read."),
     COMPACTION_RECORDS_KEPT(
             Section.COMPACTION, Type.COUNTER, "lograft_compaction_kept_records", "Records that compactions kept."),
+    REMOTE_UPLOAD_LAG(
+            Section.REMOTE,
+            Type.GAUGE,
+            "lograft_remote_upload_lag_seconds",
+            "The longest time for which an upload of a partition that this broker leads has been overdue."),
+    REMOTE_REQUESTS(
+            Section.REMOTE,
+            Type.COUNTER,
+            "lograft_remote_requests",
+            "Requests to remote storage. The operations are put, get, list and delete.",
+            "operation"),
+    REMOTE_FAILURES(
+            Section.REMOTE,
+            Type.COUNTER,
+            "lograft_remote_failures",
+            "Requests to remote storage that failed.",
+            "operation"),
+    REMOTE_UPLOADED_BYTES(
+            Section.REMOTE, Type.COUNTER, "lograft_remote_uploaded_bytes", "Bytes written to remote storage."),
+    REMOTE_DOWNLOADED_BYTES(
+            Section.REMOTE, Type.COUNTER, "lograft_remote_downloaded_bytes", "Bytes read from remote storage."),
+    REMOTE_STORED_BYTES(
+            Section.REMOTE,
+            Type.GAUGE,
+            "lograft_remote_stored_bytes",
+            "The size of the records in remote storage, of the partitions that this broker leads."),
+    REMOTE_CACHE_BYTES(
+            Section.REMOTE, Type.GAUGE, "lograft_remote_cache_bytes", "The heap that downloads for readers take."),
+
     CERTIFICATE_LIFE(
             Section.SECURITY,
             Type.GAUGE,
@@ -389,6 +418,7 @@ public enum Metric {
         QUEUES,
         DISKS,
         COMPACTION,
+        REMOTE,
         SECURITY,
         LIMITS
     }

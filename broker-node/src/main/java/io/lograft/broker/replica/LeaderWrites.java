@@ -185,7 +185,7 @@ final class LeaderWrites {
         effects.add(new ReplicaEffect.Complete(
                 requestId,
                 new ProduceOutcome.Acknowledged(
-                        baseOffset, leaderEpoch, log.logStartOffset(), holding, flushed, duplicate)));
+                        baseOffset, leaderEpoch, log.firstOffset(), holding, flushed, duplicate)));
     }
 
     void refuse(long requestId, ErrorCode code, String message, List<ReplicaEffect> effects) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.model.EpochStart;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,6 +18,27 @@ record LogLineage(List<EpochStart> epochs, long logStartOffset, long logEndOffse
      * @param startOver true where nothing of its log can be kept
      */
     record Agreement(long offset, boolean startOver) {}
+
+    /** With the records in remote storage, as far back as their epochs are known. */
+    static LogLineage forReaders(ReplicaLog log) {
+        long localStart = log.logStartOffset();
+        List<EpochStart> epochs = new ArrayList<>();
+        for (EpochStart remote : log.remote().epochs()) {
+            if (remote.startOffset() < localStart) {
+                epochs.add(remote);
+            }
+        }
+        if (epochs.isEmpty()) {
+            return of(log);
+        }
+        for (EpochStart local : log.epochs()) {
+            if (local.epoch() > epochs.getLast().epoch()) {
+                epochs.add(local);
+            }
+        }
+        return new LogLineage(
+                epochs, Math.max(log.firstOffset(), epochs.getFirst().startOffset()), log.logEndOffset());
+    }
 
     static LogLineage of(ReplicaLog log) {
         return new LogLineage(log.epochs(), log.logStartOffset(), log.logEndOffset());

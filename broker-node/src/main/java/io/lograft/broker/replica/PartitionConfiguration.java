@@ -72,6 +72,20 @@ public record PartitionConfiguration(
         return leader.isPresent() && leader.get().equals(self) && isOwnLife();
     }
 
+    /** The same while the leader may not lead yet. */
+    public PartitionConfiguration withoutLeader() {
+        return new PartitionConfiguration(
+                self,
+                selfBrokerEpoch,
+                Optional.empty(),
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                minimum,
+                flushMode,
+                lastUncleanEpoch);
+    }
+
     /** The replica here is a member, and counted on in neither set. */
     public boolean isExpendable() {
         return member(self).filter(own -> !own.inSync() && !own.eligible()).isPresent();

@@ -118,6 +118,7 @@ public final class PartitionReplica {
             case AppendFailed failed -> appendFailed(failed, nowMs, effects);
             case StorageFailed failed -> fail(failed.reason(), effects);
             case ReplicaEvent.ReadersChanged changed -> lease.readersChanged(changed.arePresent(), nowMs);
+            case ReplicaEvent.LogReplaced replaced -> highWatermark.restartAt(log.logStartOffset());
             case DrainStarted started -> handOver.drain();
             case FollowReceived follow -> followReceived(follow, nowMs, effects);
             case ToLeader toLeader -> onLeaderSide(toLeader, nowMs, effects);
@@ -368,15 +369,15 @@ public final class PartitionReplica {
             // The client read from a later leader: this one is deposed and has not heard.
             return refuseFetch(ErrorCode.UNKNOWN_LEADER_EPOCH, leadershipMessage(lastReadEpoch), -1);
         }
-        if (offset < log.logStartOffset()) {
+        if (offset < log.firstOffset()) {
             return refuseFetch(ErrorCode.OFFSET_OUT_OF_RANGE, outOfRange(offset), -1);
         }
         if (offset > highWatermark.offset() && !leader.isEndKnown()) {
             return refuseFetch(ErrorCode.OFFSET_NOT_AVAILABLE, endNotKnown(), -1);
         }
-        if (lastReadEpoch >= 0 && offset > log.logStartOffset()) {
-            LogLineage history = LogLineage.of(log);
-            if (history.epochAt(offset - 1) != lastReadEpoch) {
+        if (lastReadEpoch >= 0 && offset > log.firstOffset()) {
+            LogLineage history = LogLineage.forReaders(log);
+            if (offset > history.logStartOffset() && history.epochAt(offset - 1) != lastReadEpoch) {
                 if (configuration.lastUncleanEpoch() <= lastReadEpoch) {
                     // Nothing that was committed has been dropped since, so it is this log that is behind.
                     return refuseFetch(ErrorCode.UNKNOWN_LEADER_EPOCH, leadershipMessage(clientLeaderEpoch), -1);
@@ -392,7 +393,7 @@ public final class PartitionReplica {
         if (offset > log.logEndOffset()) {
             return refuseFetch(ErrorCode.OFFSET_OUT_OF_RANGE, outOfRange(offset), -1);
         }
-        return new FetchVerdict.Committed(highWatermark.offset(), log.logStartOffset(), configuration.leaderEpoch());
+        return new FetchVerdict.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
     }
 
     /** Answers a request for the latest offset: the high watermark, to be confirmed by a barrier, or "not yet". */
@@ -409,21 +410,21 @@ public final class PartitionReplica {
         if (code != ErrorCode.NONE) {
             return refuseFetch(code, leadershipMessage(clientLeaderEpoch), -1);
         }
-        return new FetchVerdict.Committed(highWatermark.offset(), log.logStartOffset(), configuration.leaderEpoch());
+        return new FetchVerdict.Committed(highWatermark.offset(), log.firstOffset(), configuration.leaderEpoch());
     }
 
     /** The offset after the last record of this leader epoch or, where there is none, of the greatest below it. */
     public long endOfEpoch(int leaderEpoch) {
-        return LogLineage.of(log).endOfUpTo(leaderEpoch);
+        return LogLineage.forReaders(log).endOfUpTo(leaderEpoch);
     }
 
     private FetchVerdict refuseFetch(ErrorCode code, String message, long divergedAt) {
         return new FetchVerdict.Refused(
-                code, message, leaderId(), leaderEpoch(), log.logStartOffset(), log.logEndOffset(), divergedAt);
+                code, message, leaderId(), leaderEpoch(), log.firstOffset(), log.logEndOffset(), divergedAt);
     }
 
     private String outOfRange(long offset) {
-        return "offset " + offset + " is outside " + log.logStartOffset() + " to " + log.logEndOffset();
+        return "offset " + offset + " is outside " + log.firstOffset() + " to " + log.logEndOffset();
     }
 
     private String endNotKnown() {

@@ -50,6 +50,9 @@ public sealed interface ReplicaEvent {
      */
     record AppendFailed(ErrorCode code, String message) implements ReplicaEvent {}
 
+    /** The log of an idle replica was emptied, to go on from what remote storage has. */
+    record LogReplaced() implements ReplicaEvent {}
+
     /** The replica's directory failed: nothing more is written, read or promised. */
     record StorageFailed(String reason) implements ReplicaEvent {}
 

@@ -1,6 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
@@ -19,6 +20,16 @@ public interface ReplicaLog {
 
     /** The log start, as far as it is on disk for good: after a restart the log does not start below. */
     long recordedLogStartOffset();
+
+    /** What clients may read from remote storage. Replication never looks at it. */
+    default RemoteSpan remote() {
+        return RemoteSpan.NONE;
+    }
+
+    /** Where the partition starts for clients. */
+    default long firstOffset() {
+        return remote().firstOffset(logStartOffset());
+    }
 
     /** Offset of the next record to be appended. */
     long logEndOffset();

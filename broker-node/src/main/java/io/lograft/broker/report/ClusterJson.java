@@ -54,7 +54,7 @@ public final class ClusterJson {
 
     public static Map<String, Object> partition(TopicDescription topic, TopicDescription.Partition partition) {
         Optional<TopicDescription.Log> log = partition.log();
-        return Json.object(
+        Map<String, Object> document = Json.object(
                 "partition", partition.number(),
                 "leader", partition.leader(),
                 "leaderEpoch", partition.leaderEpoch(),
@@ -72,6 +72,12 @@ public final class ClusterJson {
                 "reassignment",
                         partition.reassignment().map(ClusterJson::reassignment).orElse(null),
                 "state", state(topic, partition));
+        log.flatMap(TopicDescription.Log::remote).ifPresent(remote -> {
+            document.put("localStart", remote.localStart());
+            document.put("remoteEnd", remote.end());
+            document.put("remoteBytes", remote.sizeBytes());
+        });
+        return document;
     }
 
     private static Map<String, Object> reassignment(TopicDescription.Reassignment move) {

@@ -5,6 +5,7 @@ import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.replica.runtime.RemoteSpec;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -22,6 +23,9 @@ public final class LocalReplicas {
 
     /** A replica that leads; its log starts where it starts for readers. */
     public record Leader(TopicPartition name, Extent log, long highWatermark, long lastStableOffset, Traffic traffic) {}
+
+    /** What a partition has in remote storage, and where its local log starts. */
+    public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
 
     /** Where a producer stands in a replica; see {@link ProducerStatus} for the fields. */
     public record KnownProducer(
@@ -50,6 +54,18 @@ public final class LocalReplicas {
     /** Empty if this broker does not lead the partition. */
     public Optional<Leader> leader(PartitionId id) {
         return partitions.find(id).flatMap(LocalReplicas::asLeader);
+    }
+
+    /** Empty if this broker has no replica of the partition, or it has no manifest. */
+    public Optional<Uploaded> uploaded(PartitionId id) {
+        return partitions.find(id).flatMap(partition -> {
+            RemoteSpec remote = partition.remote().spec();
+            long localStart =
+                    Math.max(partition.log().logStartOffset(), partition.log().firstOffset());
+            return remote.hasManifest()
+                    ? Optional.of(new Uploaded(localStart, remote.endOffset(), remote.sizeBytes()))
+                    : Optional.empty();
+        });
     }
 
     public List<Leader> leaders() {

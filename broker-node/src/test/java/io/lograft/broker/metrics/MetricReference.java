@@ -76,6 +76,7 @@ final class MetricReference {
                     worker or a command uses the queue. The counters are stored with the queue, and start again when it is reset.""";
             case DISKS -> "Disks";
             case COMPACTION -> "Compaction";
+            case REMOTE -> "Remote storage";
             case SECURITY -> "Security";
             case LIMITS -> "Connections and limits\n\n[Limits](../operations/limits.md) explains each limit.";
         };

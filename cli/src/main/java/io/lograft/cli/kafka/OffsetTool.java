@@ -6,6 +6,7 @@ import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
+import io.lograft.client.TopicDescription;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
@@ -13,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,10 +45,18 @@ final class OffsetTool {
         Map<String, IntPredicate> asked = partitions(line, new TopicChoice(line, surroundings));
         return switch (time) {
             case "-1", "latest" -> ends(line, asked, "highWatermark");
-            case "-2", "earliest", "-4", "earliest-local" -> ends(line, asked, "logStart");
+            case "-2", "earliest" -> ends(line, asked, "logStart");
+            case "-4", "earliest-local" ->
+                tiered(
+                        line,
+                        asked,
+                        log -> Optional.of(log.remote()
+                                .map(TopicDescription.Remote::localStart)
+                                .orElse(log.logStart())));
             case "-3", "max-timestamp" -> search(line, asked, MAX_TIMESTAMP);
-            // No record is in tiered storage, and Kafka prints no line for a partition without such an offset.
-            case "-5", "latest-tiered", "-6", "earliest-pending-upload" -> Translation.of(line);
+            case "-5", "latest-tiered" ->
+                tiered(line, asked, log -> remoteEnd(log).map(end -> end - 1));
+            case "-6", "earliest-pending-upload" -> tiered(line, asked, OffsetTool::remoteEnd);
             default -> {
                 if (!time.matches("[0-9]{1,18}")) {
                     throw new WrongToolUsageException("--time " + time + " is not one of latest (-1), earliest (-2),"
@@ -105,6 +116,27 @@ final class OffsetTool {
                                 line.command("topic", "describe")
                                         .with(asked.keySet().toArray(String[]::new)),
                                 result -> TopicShapes.offsets(result, asked, field)));
+    }
+
+    /** Kafka prints no line for a partition without such an offset. */
+    private static Translation tiered(
+            ToolLine line, Map<String, IntPredicate> asked, Function<TopicDescription.Log, Optional<Long>> offset) {
+        return Translation.by(
+                line,
+                (clients, out) -> asked.forEach((topic, numbers) -> {
+                    for (TopicDescription.Partition partition :
+                            clients.lograft().admin().describeTopic(topic).partitions()) {
+                        partition
+                                .log()
+                                .filter(log -> numbers.test(partition.number()))
+                                .flatMap(offset)
+                                .ifPresent(found -> out.println(topic + ":" + partition.number() + ":" + found));
+                    }
+                }));
+    }
+
+    private static Optional<Long> remoteEnd(TopicDescription.Log log) {
+        return log.remote().map(TopicDescription.Remote::end).filter(end -> end > log.logStart());
     }
 
     private static Translation search(ToolLine line, Map<String, IntPredicate> asked, long timeMs) {

@@ -311,6 +311,26 @@ public final class LocalCluster {
         }
     }
 
+    /** Gives all brokers a directory as their remote storage, for good. */
+    public void useRemoteStorage(Path directory) throws IOException {
+        String url = "file://" + directory.toAbsolutePath().normalize();
+        Optional<String> present = layout.remoteStorageUrl();
+        if (present.isPresent() && !present.get().equals(url)) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory() + " has its remote storage at " + present.get());
+        }
+        if (present.isEmpty() && status().stream().anyMatch(broker -> broker.state() != BrokerState.STOPPED)) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "the cluster in " + layout.directory()
+                            + " is running without remote storage; run \"lograft local stop\" first");
+        }
+        Files.createDirectories(directory);
+        Files.createDirectories(layout.directory());
+        Files.writeString(layout.remoteStorageFile(), url);
+    }
+
     private void launch(int brokerId) throws IOException {
         checkPorts(brokerId);
         Files.createDirectories(layout.home(brokerId));

@@ -80,7 +80,12 @@ public final class LocalCommand implements Callable<Integer> {
                             names = "--secure",
                             description =
                                     "Turn on TLS, users and ACLs permanently. The certificates are created in DIR/security.")
-                    boolean isSecure)
+                    boolean isSecure,
+            @Option(
+                            names = "--remote-storage",
+                            paramLabel = "DIR",
+                            description = "Use this directory as remote storage, from now on. It is created if needed.")
+                    Path remoteStorage)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         if (brokers != null && brokers == 0) {
@@ -93,6 +98,9 @@ public final class LocalCommand implements Callable<Integer> {
                 kafkaPort == null ? OptionalInt.empty() : OptionalInt.of(kafkaPort));
         if (isSecure) {
             cluster.secure();
+        }
+        if (remoteStorage != null) {
+            cluster.useRemoteStorage(remoteStorage);
         }
         List<Integer> started = cluster.start(TIMEOUT);
         double seconds = (System.nanoTime() - start) / 1e9;

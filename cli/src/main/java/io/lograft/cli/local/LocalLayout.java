@@ -1,6 +1,10 @@
 package io.lograft.cli.local;
 
 import io.lograft.cli.security.SecurityDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +51,21 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
 
     SecurityDirectory security() {
         return new SecurityDirectory(directory.resolve("security"));
+    }
+
+    /** File with the URL of the remote storage, if the cluster has one. */
+    Path remoteStorageFile() {
+        return directory.resolve("remote-storage.url");
+    }
+
+    Optional<String> remoteStorageUrl() {
+        try {
+            return Optional.of(Files.readString(remoteStorageFile()));
+        } catch (NoSuchFileException none) {
+            return Optional.empty();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     Path configFile(int brokerId) {
@@ -99,6 +118,7 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         config.put("metadata.voters", voters());
         config.put("metadata.dir", home(brokerId).resolve("metadata").toString());
         config.put("log.dirs", home(brokerId).resolve("log").toString());
+        remoteStorageUrl().ifPresent(url -> config.put("remote.storage.url", url));
         if (security().exists()) {
             config.put("security.dir", security().broker(brokerId).toString());
             config.put(

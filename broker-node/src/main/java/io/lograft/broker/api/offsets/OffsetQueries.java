@@ -93,13 +93,22 @@ public final class OffsetQueries implements PartitionOffsets {
     @Override
     public Optional<LogState> logState(PartitionId id) {
         return replicas.leader(id)
-                .map(leader -> LogState.newBuilder()
+                .map(leader -> remoteState(id)
                         .setLogStartOffset(leader.log().logStartOffset())
                         .setHighWatermark(leader.highWatermark())
                         .setLastStableOffset(leader.lastStableOffset())
                         .setLogEndOffset(leader.log().logEndOffset())
                         .setSizeBytes(leader.log().sizeBytes())
                         .build());
+    }
+
+    private LogState.Builder remoteState(PartitionId id) {
+        LogState.Builder state = LogState.newBuilder();
+        replicas.uploaded(id)
+                .ifPresent(remote -> state.setLocalStartOffset(remote.localStartOffset())
+                        .setRemoteEndOffset(remote.endOffset())
+                        .setRemoteBytes(remote.sizeBytes()));
+        return state;
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.RemoteStorageGuard;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
@@ -59,11 +60,13 @@ public final class NodeServices {
 
         /** The way to the controller for clients' changes of topics. */
         public CommandSubmitter topicCommands() {
-            return new DeletionGuard(
+            CommandSubmitter deleting = new DeletionGuard(
                     session::submit,
                     session::image,
                     config.brokerId(),
                     config.operations().deletesTopics());
+            return new RemoteStorageGuard(
+                    deleting, config.brokerId(), config.remote().url().isPresent());
         }
 
         public PeerChannels peers() {

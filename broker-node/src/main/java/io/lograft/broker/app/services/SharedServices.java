@@ -9,6 +9,7 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.LeadershipBarrier;
@@ -22,7 +23,6 @@ import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.InternalTopic;
@@ -48,12 +48,12 @@ public record SharedServices(
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
 
-    public static SharedServices of(NodeServices.Parts parts, NodeServices.Threads threads) {
+    public static SharedServices of(NodeServices.Parts parts, NodeServices.Threads threads, RemoteReads remote) {
         BrokerSession session = parts.session();
         LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
         NodeState state = NodeState.of(parts.config(), session);
         LeaderOffsets offsets = new LeaderOffsets(
-                parts.registry(), parts.facts(), barrier, threads.fetch().loopFor(0));
+                parts.registry(), parts.facts(), barrier, threads.fetch().loopFor(0), remote.times());
         ProducerIds producerIds = new BlockProducerIds(state.self(), session)::next;
         CoordinatorTopic offsetsTopic = offsetsTopic(parts);
         TransactionCoordinators transactions = TransactionCoordinators.attach(
@@ -69,7 +69,7 @@ public record SharedServices(
         ProduceIntake.Environment intakes =
                 new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec());
         PartitionReader reader = new PartitionReader(
-                parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, ReadSource.LOCAL);
+                parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, remote);
         return new SharedServices(
                 state,
                 new LocalReplicas(parts.registry(), parts.facts()),

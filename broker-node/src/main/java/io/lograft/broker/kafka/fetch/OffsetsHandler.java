@@ -67,12 +67,16 @@ public final class OffsetsHandler implements RequestHandler {
         Position position;
         if (asked.timestamp() == LATEST) {
             position = new Position.Latest();
-        } else if (asked.timestamp() == EARLIEST || asked.timestamp() == EARLIEST_LOCAL) {
+        } else if (asked.timestamp() == EARLIEST_LOCAL) {
+            position = new Position.EarliestLocal();
+        } else if (asked.timestamp() == EARLIEST) {
             position = new Position.Earliest();
         } else if (asked.timestamp() == GREATEST_TIME) {
             position = new Position.GreatestTime();
-        } else if (asked.timestamp() == LAST_TIERED || asked.timestamp() == FIRST_NOT_TIERED) {
-            return CompletableFuture.completedFuture(null); // No offset, as there is no tiered storage.
+        } else if (asked.timestamp() == LAST_TIERED) {
+            position = new Position.LastUploaded();
+        } else if (asked.timestamp() == FIRST_NOT_TIERED) {
+            position = new Position.FirstNotUploaded();
         } else if (asked.timestamp() < 0) {
             answer.setErrorCode(Errors.INVALID_REQUEST.code());
             return CompletableFuture.completedFuture(null);

@@ -2,6 +2,7 @@ package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.model.EpochStart;
@@ -21,6 +22,11 @@ public record PartitionLogPort(PartitionLog log) implements ReplicaLog {
     @Override
     public long recordedLogStartOffset() {
         return log.recordedLogStart();
+    }
+
+    @Override
+    public RemoteSpan remote() {
+        return log.remote();
     }
 
     @Override

@@ -56,6 +56,7 @@ public final class PartitionRuntime {
     private final FlushDriver flushes;
     private final SegmentDeleter deleter;
     private final RetentionCheck retention;
+    private final RemotePart remote;
     private final BrokerId broker;
     private final FollowerReaders followerReaders;
     private final Traffic traffic = new Traffic();
@@ -98,6 +99,7 @@ public final class PartitionRuntime {
         logEffects = new LogEffects(context, internalTopic, requests, flushes, traffic);
         peerEffects = new PeerEffects(context);
         transactionEffects = new TransactionEffects(context, requests, this::deliver);
+        remote = new RemotePart(context, replica, requests, flushes);
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
     }
 
@@ -165,6 +167,16 @@ public final class PartitionRuntime {
         watchers.add(watcher);
     }
 
+    /** Has the watchers run although the view is the same. Any thread. */
+    public void wakeWatchers() {
+        context.loop().execute(() -> watchers.forEach(Runnable::run));
+    }
+
+    /** The replica's side of remote storage. Any thread. */
+    public RemotePart remote() {
+        return remote;
+    }
+
     /** Undoes {@link #watch}. Any thread. */
     public void unwatch(Runnable watcher) {
         watchers.remove(watcher);
@@ -179,11 +191,12 @@ public final class PartitionRuntime {
             }
             peerEffects.throttle(spec.joining());
             log.reconfigure(spec.log());
-            retention.reconfigure(spec.log().cleanup());
+            retention.reconfigure(spec.log().cleanup(), spec.remote());
             if (!spec.produce().equals(produceCheck.rules())) {
                 produceCheck = new ProduceCheck(spec.produce());
             }
-            on(new ReplicaEvent.MetadataChanged(spec.configuration()));
+            on(new ReplicaEvent.MetadataChanged(remote.configure(spec)));
+            remote.tick();
         });
     }
 
@@ -203,7 +216,7 @@ public final class PartitionRuntime {
     public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
         return context.loop().tryExecute(() -> {
             if (isStopped || retention.deletes()) {
-                requests.delete(beforeOffset, timeoutMs, answer);
+                remote.delete(beforeOffset, timeoutMs, answer);
             } else {
                 answer.accept(
                         OpenRequests.refusedDeletion(
@@ -386,7 +399,7 @@ public final class PartitionRuntime {
                 role(),
                 epoch,
                 highWatermark,
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.lastStableOffset(highWatermark),
                 replica.readReplicas());
         if (hasViewChanged || !now.equals(view)) {
@@ -449,6 +462,7 @@ public final class PartitionRuntime {
         context.ports().leaders().forget(id());
         view = ReadView.NOTHING;
         requests.stop();
+        remote.stop();
         watchers.forEach(Runnable::run);
         LOG.info("{} stopped here", name);
         flushes.stop(() -> deleter.stop(() -> idle.complete(null)));
@@ -457,6 +471,7 @@ public final class PartitionRuntime {
     /** Applies retention, expires producers and rolls an old segment. Loop only. */
     public void tickLog() {
         try {
+            remote.tick();
             retention.tick(replica, log);
             if (retention.isClockSound()) {
                 log.expireProducers(context.loop().clock().wallMs());

@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param leaderEpoch epoch of the leadership that the view belongs to
  * @param highWatermark records below are committed
+ * @param logStartOffset where the partition starts for clients, which may be in remote storage
  * @param lastStableOffset records below are committed, and so are the markers of their transactions
  * @param readReplicas of a leader: the followers that it may send consumers to
  */

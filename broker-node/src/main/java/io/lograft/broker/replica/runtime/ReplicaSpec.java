@@ -22,7 +22,20 @@ public record ReplicaSpec(
         ProduceRules produce,
         PartitionConfiguration configuration,
         Joining joining,
-        boolean isInternal) {
+        boolean isInternal,
+        RemoteSpec remote) {
+
+    /** Without remote storage. */
+    public ReplicaSpec(
+            PartitionId id,
+            TopicPartition name,
+            LogConfig log,
+            ProduceRules produce,
+            PartitionConfiguration configuration,
+            Joining joining,
+            boolean isInternal) {
+        this(id, name, log, produce, configuration, joining, isInternal, RemoteSpec.NONE);
+    }
 
     /** Where no replica joins at a limited rate. */
     public ReplicaSpec(

@@ -15,6 +15,7 @@ final class RetentionCheck {
     private final ReplicaContext partition;
     private final RetentionPace pace;
     private CleanupConfig config;
+    private RemoteSpec remote = RemoteSpec.NONE;
     private long nextLookMs;
 
     RetentionCheck(ReplicaContext partition, CleanupConfig config, RetentionPace pace) {
@@ -24,10 +25,11 @@ final class RetentionCheck {
         this.nextLookMs = partition.loop().clock().nowMs() + pace.intervalMs();
     }
 
-    /** Changed settings apply with the next tick. */
-    void reconfigure(CleanupConfig newer) {
-        if (!newer.equals(config)) {
+    /** Changed settings, and a new upload, apply with the next tick. */
+    void reconfigure(CleanupConfig newer, RemoteSpec uploaded) {
+        if (!newer.equals(config) || !uploaded.equals(remote)) {
             config = newer;
+            remote = uploaded;
             nextLookMs = partition.loop().clock().nowMs();
         }
     }
@@ -45,16 +47,27 @@ final class RetentionCheck {
     /** Applies the retention policy, once in each interval. */
     void tick(PartitionReplica replica, PartitionLog log) {
         long nowMs = partition.loop().clock().nowMs();
+        if (replica.isLeader() && log.remote().startOffset() > log.logStartOffset()) {
+            partition.on(new ReplicaEvent.RetentionDue(log.remote().startOffset()));
+        }
         if (nowMs < nextLookMs || !replica.isLeader()) {
             return;
         }
         nextLookMs = nowMs + pace.intervalMs();
-        if (!config.deletes()) {
+        boolean isTiered = remote.isTiered(config);
+        if (isTiered ? config.compacts() : !config.deletes()) {
             return;
         }
         OptionalLong wallMs =
                 isClockSound() ? OptionalLong.of(partition.loop().clock().wallMs()) : OptionalLong.empty();
-        long start = RetentionPolicy.logStart(log.retained(), config.retention(), replica.highWatermark(), wallMs);
+        // A tiered log drops only what the quorum knows to be uploaded. RemoteLog applies the whole retention.
+        long start = isTiered
+                ? RetentionPolicy.logStart(
+                        log.retained(),
+                        remote.config().localRetention(config),
+                        Math.min(replica.highWatermark(), log.remote().endOffset()),
+                        wallMs)
+                : RetentionPolicy.logStart(log.retained(), config.retention(), replica.highWatermark(), wallMs);
         if (start > log.logStartOffset()) {
             partition.on(new ReplicaEvent.RetentionDue(start));
         }

@@ -1,6 +1,7 @@
 package io.lograft.broker.service.offset;
 
 import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -13,6 +14,7 @@ import io.lograft.model.Isolation;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,10 +28,22 @@ public final class LeaderOffsets {
     private final Leaderships leaderships;
     private final LeadershipBarrier barrier;
     private final Executor readers;
+    private final RemoteTimes remote;
 
     /** Answers from these replicas; {@code readers} runs the searches that may wait for the disk. */
     public LeaderOffsets(
             PartitionRegistry partitions, Leaderships leaderships, LeadershipBarrier barrier, Executor readers) {
+        this(partitions, leaderships, barrier, readers, RemoteTimes.NONE);
+    }
+
+    /** The same for a broker with remote storage. */
+    public LeaderOffsets(
+            PartitionRegistry partitions,
+            Leaderships leaderships,
+            LeadershipBarrier barrier,
+            Executor readers,
+            RemoteTimes remote) {
+        this.remote = remote;
         this.partitions = partitions;
         this.leaderships = leaderships;
         this.barrier = barrier;
@@ -51,6 +65,20 @@ public final class LeaderOffsets {
             case OffsetQuestion.Position.Earliest earliest ->
                 judged(partition, ofLeadership)
                         .thenApply(answered(committed -> at(committed.logStartOffset(), partition, committed)));
+            case OffsetQuestion.Position.EarliestLocal local ->
+                judged(partition, ofLeadership)
+                        .thenApply(answered(committed -> at(
+                                Math.max(
+                                        committed.logStartOffset(),
+                                        partition.log().logStartOffset()),
+                                partition,
+                                committed)));
+            case OffsetQuestion.Position.LastUploaded last ->
+                judged(partition, ofLeadership)
+                        .thenApply(answered(committed -> belowRemoteEnd(1, partition, committed)));
+            case OffsetQuestion.Position.FirstNotUploaded next ->
+                judged(partition, ofLeadership)
+                        .thenApply(answered(committed -> belowRemoteEnd(0, partition, committed)));
             case OffsetQuestion.Position.Latest latest ->
                 confirmed(partition, ofEnd)
                         .thenApply(answered(committed -> at(committed.end(isolation), partition, committed)));
@@ -60,11 +88,14 @@ public final class LeaderOffsets {
                         .thenApplyAsync(
                                 answered(committed ->
                                         found(partition, committed, isolation, partition.log()::offsetOfGreatestTime)),
-                                readers);
+                                readers)
+                        .thenCompose(local -> orOlder(
+                                local, partition, found -> remote.greatestFrom(partition, found.timestampMs())));
             case OffsetQuestion.Position.AgeOf age ->
                 judged(partition, ofEnd)
                         .thenApplyAsync(
-                                answered(committed -> RecordAges.of(age.offset(), partition, committed, isolation)),
+                                answered(committed ->
+                                        RecordAges.of(age.offset(), partition, committed, isolation, remote)),
                                 readers);
             case OffsetQuestion.Position.LastOf producer ->
                 confirmed(partition, ofEnd)
@@ -79,21 +110,50 @@ public final class LeaderOffsets {
     private CompletableFuture<OffsetFinding> atOrAfter(
             long timestampMs, PartitionRuntime partition, OffsetQuestion question) {
         int epoch = question.clientLeaderEpoch();
-        Function<FetchVerdict, OffsetFinding> search = answered(committed -> found(
+        Function<FetchVerdict, OffsetFinding> local = answered(committed -> found(
                 partition,
                 committed,
                 question.isolation(),
                 end -> partition.log().offsetForTime(timestampMs, end)));
+        Function<FetchVerdict, CompletableFuture<OffsetFinding>> search =
+                verdict -> orOlder(local.apply(verdict), partition, found -> remote.firstFrom(partition, timestampMs));
         return judged(partition, answer -> partition.judgeEnd(epoch, answer)).thenCompose(verdict -> {
             if (verdict instanceof FetchVerdict.Refused refused && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
                 return judged(partition, answer -> partition.judgeLeadership(epoch, answer))
-                        .thenApplyAsync(search, readers)
+                        .thenComposeAsync(search, readers)
                         .thenApply(finding -> finding instanceof Found found && found.offset() == OffsetFinding.NONE
                                 ? Refused.of(refused)
                                 : finding);
             }
-            return CompletableFuture.supplyAsync(() -> search.apply(verdict), readers);
+            return CompletableFuture.completedFuture(verdict).thenComposeAsync(search, readers);
         });
+    }
+
+    /** Remote storage is searched last, so that it has the records which have left the disk in the meantime. */
+    private static CompletableFuture<OffsetFinding> orOlder(
+            OffsetFinding local,
+            PartitionRuntime partition,
+            Function<Found, CompletableFuture<Optional<OffsetAndTime>>> search) {
+        if (!(local instanceof Found found)) {
+            return CompletableFuture.completedFuture(local);
+        }
+        return search.apply(found).handle((older, failure) -> {
+            if (failure != null) {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                return Refused.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, partition.name() + ": " + cause.getMessage());
+            }
+            return older.map(record ->
+                            Found.at(record.offset(), record.timestampMs(), partition.log(), found.leaderEpoch()))
+                    .orElse(found);
+        });
+    }
+
+    private static OffsetFinding belowRemoteEnd(
+            int distance, PartitionRuntime partition, FetchVerdict.Committed committed) {
+        RemoteSpan span = partition.log().remote();
+        return span.hasRecords()
+                ? at(span.endOffset() - distance, partition, committed)
+                : Found.nothing(committed.leaderEpoch());
     }
 
     /** Asks a replica for its verdict; false if its loop has too much to do. */

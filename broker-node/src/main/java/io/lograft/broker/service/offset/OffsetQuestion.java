@@ -22,6 +22,15 @@ public record OffsetQuestion(PartitionId partition, int clientLeaderEpoch, Posit
         /** The log start offset. */
         record Earliest() implements Position {}
 
+        /** The first offset on the leader's disk. */
+        record EarliestLocal() implements Position {}
+
+        /** The last offset in remote storage; there is none if it has no record. */
+        record LastUploaded() implements Position {}
+
+        /** The offset after that. */
+        record FirstNotUploaded() implements Position {}
+
         /** The high watermark or, for a reader of committed records, the last stable offset. */
         record Latest() implements Position {}
 

@@ -22,11 +22,17 @@ final class RecordAges {
 
     /** The age at an offset of a partition that is led here and committed as the verdict says. */
     static OffsetFinding of(
-            long asked, PartitionRuntime partition, FetchVerdict.Committed committed, Isolation isolation) {
+            long asked,
+            PartitionRuntime partition,
+            FetchVerdict.Committed committed,
+            Isolation isolation,
+            RemoteTimes remote) {
         // An offset below the log start was deleted: the oldest record there is is the next one to read.
         long offset = Math.max(asked, committed.logStartOffset());
         try {
-            Next next = next(partition, offset, committed.end(isolation));
+            Next next = offset < partition.log().logStartOffset()
+                    ? new Next(offset, remote.estimateMs(partition, offset))
+                    : next(partition, offset, committed.end(isolation));
             long timestampMs = next.timestampMs();
             long ageMs = timestampMs < 0 ? 0 : Math.max(0, System.currentTimeMillis() - timestampMs);
             return OffsetFinding.Found.at(next.offset(), timestampMs, partition.log(), committed.leaderEpoch())

@@ -23,7 +23,15 @@ final class LastFetchedEpoch {
         long offset = asked.offset();
         boolean isAtStart = offset == view.logStartOffset() && epoch <= view.leaderEpoch();
         boolean isOfLeader = epoch == view.leaderEpoch() && offset <= view.highWatermark();
-        return isAtStart || isOfLeader || epoch == partition.log().epochAt(offset - 1);
+        // The metadata keep only the newest epochs of remote storage.
+        boolean isForgotten = offset > view.logStartOffset()
+                && offset <= partition.log().logStartOffset()
+                && epoch <= view.leaderEpoch()
+                && partition.log().epochAt(offset - 1) < 0;
+        return isForgotten
+                || isAtStart
+                || isOfLeader
+                || epoch == partition.log().epochAt(offset - 1);
     }
 
     static OffsetQuestion question(PartitionId partition, ReadStart asked) {

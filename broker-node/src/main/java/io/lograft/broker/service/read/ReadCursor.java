@@ -166,11 +166,13 @@ public final class ReadCursor implements AutoCloseable {
     }
 
     private LogRead readSegment(long from, ReadLimit size, ReadBuffers.Loan memory) throws IOException {
-        Optional<CompletableFuture<Void>> preparation = source.prepare(partition, from);
+        // A follower sends its readers to the leader for what it does not have itself.
+        ReadSource origin = isAtFollower ? ReadSource.LOCAL : source;
+        Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
         if (preparation.isEmpty()) {
             return isolation == Isolation.COMMITTED
-                    ? noteAborted(source.readCommitted(partition, from, size, limit(), memory))
-                    : source.read(partition, from, size, limit(), memory);
+                    ? noteAborted(origin.readCommitted(partition, from, size, limit(), memory))
+                    : origin.read(partition, from, size, limit(), memory);
         }
         phase = Phase.PREPARING;
         when(preparation.get().handle((done, failure) -> failure), this::prepared);
@@ -188,7 +190,7 @@ public final class ReadCursor implements AutoCloseable {
             phase = Phase.READING;
         } else {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            refuse(ErrorCode.STORAGE_ERROR, name() + ": " + cause.getMessage());
+            refuse(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, name() + ": " + cause.getMessage());
         }
     }
 

@@ -74,7 +74,7 @@ final class FetchSessionTest {
         broker.settle();
         assertThat(received)
                 .extracting(FetchedPartition::getFailure)
-                .containsExactly(Failures.of(ErrorCode.STORAGE_ERROR, "orders-0: the bucket is gone"));
+                .containsExactly(Failures.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "orders-0: the bucket is gone"));
     }
 
     @Test

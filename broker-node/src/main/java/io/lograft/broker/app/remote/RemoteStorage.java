@@ -1,0 +1,88 @@
+package io.lograft.broker.app.remote;
+
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.remote.RemoteLimits;
+import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.runtime.RemoteContext;
+import io.lograft.broker.remote.runtime.RemoteLogs;
+import io.lograft.broker.remote.runtime.Uploads;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.metadata.command.BrokerRef;
+import java.security.SecureRandom;
+import java.util.Locale;
+
+/** A broker's remote storage: its store, its uploads and its reads, with their threads and metrics. */
+public final class RemoteStorage implements AutoCloseable {
+    private static final int UPLOAD_THREADS = 8;
+    private static final int DOWNLOAD_THREADS = 32;
+    private static final double MS_PER_SECOND = 1000;
+
+    private final ObjectStore store;
+    private final RemoteLogs logs;
+    private final RemoteReads reads;
+
+    /** Starts no thread but one loop until a topic uses the store. */
+    public RemoteStorage(BrokerConfig config, ClusterMember member, ThreadSource threads, BrokerMetrics metrics) {
+        store = ObjectStores.open(config.brokerId(), config.remote());
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        EventLoop loop = threads.loop("remote", member.clocks());
+        ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
+        BrokerSession session = member.session();
+        RemoteContext context = new RemoteContext(
+                () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
+                session::image,
+                session::submit,
+                member.registry(),
+                new ThreadedStoreCalls(store, threads.workers("upload", UPLOAD_THREADS), counts),
+                loop,
+                threads.workers("upload-read", Uploads.RUNNING_MAX),
+                new SecureRandom()::nextLong);
+        RemoteLogs.Settings settings = new RemoteLogs.Settings(
+                RemoteLimits.withObjectBytes(Math.clamp(heapBytes / 16 / Uploads.RUNNING_MAX, 4 << 20, 64 << 20)),
+                config.remote().uploadBytesPerSecond(),
+                config.remote().deleteDelay().toMillis(),
+                config.storage().log().producerExpiry().toMillis());
+        logs = new RemoteLogs(context, settings, partition -> Interceptor.none());
+        // Readers have threads of their own, so that neither they nor uploads can starve the other.
+        reads = new RemoteReads(
+                new ThreadedStoreCalls(store, threads.workers("download", DOWNLOAD_THREADS), counts),
+                config.remote().cacheBytes().orElse(heapBytes / 16),
+                loop);
+        register(metrics, counts);
+        logs.start();
+    }
+
+    private void register(BrokerMetrics metrics, ThreadedStoreCalls.Counts counts) {
+        metrics.register(Metric.REMOTE_UPLOAD_LAG, () -> logs.overdueMs() / MS_PER_SECOND);
+        metrics.register(Metric.REMOTE_STORED_BYTES, logs::sizeBytes);
+        metrics.register(Metric.REMOTE_CACHE_BYTES, reads::cachedBytes);
+        metrics.register(Metric.REMOTE_UPLOADED_BYTES, counts::uploadedBytes);
+        metrics.register(Metric.REMOTE_DOWNLOADED_BYTES, counts::downloadedBytes);
+        for (ThreadedStoreCalls.Operation operation : ThreadedStoreCalls.Operation.values()) {
+            String label = operation.name().toLowerCase(Locale.ROOT);
+            metrics.register(Metric.REMOTE_REQUESTS, label, () -> counts.requests(operation));
+            metrics.register(Metric.REMOTE_FAILURES, label, () -> counts.failures(operation));
+        }
+    }
+
+    public ObjectStore store() {
+        return store;
+    }
+
+    public RemoteReads reads() {
+        return reads;
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,50 @@
+package io.lograft.broker.log.config;
+
+import io.lograft.metadata.setting.SettingTable;
+import java.util.Map;
+
+/**
+ * What a topic wants of remote storage.
+ *
+ * @param localMs {@code local.retention.ms}
+ * @param localBytes {@code local.retention.bytes}
+ * @param uploadIntervalMs {@code remote.upload.interval.ms}
+ */
+public record TierConfig(Mode mode, long localMs, long localBytes, long uploadIntervalMs) {
+    /** A local retention of this value is that of the whole partition. */
+    public static final long AS_WHOLE = -2;
+
+    /** The documented defaults. */
+    public static final TierConfig DEFAULTS = new TierConfig(Mode.KEEP, AS_WHOLE, AS_WHOLE, 900_000);
+
+    /** What happens to a partition's objects. */
+    public enum Mode {
+        /** New records are uploaded. */
+        COPY,
+        /** Nothing is uploaded, and objects stay until they expire. A topic that has none is an ordinary one. */
+        KEEP,
+        /** Nothing is uploaded, and objects are deleted. */
+        DISCARD
+    }
+
+    /** From a topic's settings, which the quorum has checked. */
+    public static TierConfig of(Map<String, String> topic) {
+        boolean isEnabled = SettingTable.REMOTE_STORAGE.ofTopic(topic).orElse(false);
+        boolean isPaused = SettingTable.REMOTE_COPY_DISABLED.ofTopic(topic).orElse(false);
+        boolean deletes = SettingTable.REMOTE_DELETE_ON_DISABLE.ofTopic(topic).orElse(false);
+        Mode enabled = isPaused ? Mode.KEEP : Mode.COPY;
+        Mode disabled = deletes ? Mode.DISCARD : Mode.KEEP;
+        return new TierConfig(
+                isEnabled ? enabled : disabled,
+                SettingTable.LOCAL_RETENTION_MS.ofTopic(topic).orElse(AS_WHOLE),
+                SettingTable.LOCAL_RETENTION_BYTES.ofTopic(topic).orElse(AS_WHOLE),
+                SettingTable.REMOTE_UPLOAD_INTERVAL.ofTopic(topic).orElse(DEFAULTS.uploadIntervalMs));
+    }
+
+    /** How long uploaded segments stay on the brokers. */
+    public RetentionConfig localRetention(CleanupConfig cleanup) {
+        RetentionConfig whole = cleanup.deletes() ? cleanup.retention() : new RetentionConfig(-1, -1);
+        return new RetentionConfig(
+                localMs == AS_WHOLE ? whole.ms() : localMs, localBytes == AS_WHOLE ? whole.bytes() : localBytes);
+    }
+}

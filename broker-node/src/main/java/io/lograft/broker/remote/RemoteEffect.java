@@ -1,0 +1,36 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.MetadataRecord;
+import java.util.List;
+import java.util.Optional;
+
+/** What a {@link RemoteLog} has its shell do. It asks for one at a time, and each is answered by one event. */
+public sealed interface RemoteEffect {
+    record LoadManifest(String key) implements RemoteEffect {}
+
+    record LoadPage(RemoteObject page) implements RemoteEffect {}
+
+    /**
+     * Stores the batches from an offset as one object.
+     *
+     * @param endOffset no batch reaches beyond it; the object ends earlier if it is full
+     * @param previous the object that ends at the offset, which has the producers there
+     */
+    record Upload(String key, long fromOffset, long endOffset, Optional<RemoteObject> previous)
+            implements RemoteEffect {}
+
+    /** Stores the new page, if there is one, and then the manifest. */
+    record StoreManifest(String key, Manifest manifest, Optional<Page> page) implements RemoteEffect {
+        public record Page(String key, List<RemoteObject> objects) {}
+    }
+
+    /** Proposes a pointer to the quorum. */
+    record Commit(MetadataRecord.RemoteLogRecord pointer) implements RemoteEffect {}
+
+    /** Lists the partition's keys, and loads the pages among these entries. */
+    record ListKeys(String prefix, List<RemoteObject> entries) implements RemoteEffect {}
+
+    record Delete(List<String> keys) implements RemoteEffect {}
+}

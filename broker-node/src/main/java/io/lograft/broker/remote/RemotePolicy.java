@@ -1,0 +1,114 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.RemoteExtent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** What a partition needs in remote storage, by one look at it. */
+record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
+    private LocalLog log() {
+        return look.log();
+    }
+
+    private RemoteExtent extent() {
+        return look.pointer().extent();
+    }
+
+    boolean copies() {
+        return log().tier().mode() == TierConfig.Mode.COPY;
+    }
+
+    /** A tier that has records which the brokers lack stays one, even if the brokers' default turns to compaction. */
+    boolean wantsBackup() {
+        boolean isOnlyCopy =
+                !extent().isBackup() && extent().hasRecords() && extent().startOffset() < log().startOffset();
+        return log().cleanup().compacts() && !isOnlyCopy;
+    }
+
+    /** True if the partition is to give up its manifest. The local log must have taken over the start by then. */
+    boolean givesUp() {
+        boolean isSpent = !extent().hasRecords() && (!copies() || extent().isBackup() != wantsBackup());
+        return look.pointer().hasManifest()
+                && (isSpent || log().tier().mode() == TierConfig.Mode.DISCARD)
+                && log().startOffset() >= Math.min(extent().startOffset(), log().highWatermark());
+    }
+
+    /** True if committed records have waited long enough, or fill an object. */
+    boolean isUploadDue() {
+        long from = Math.max(extent().endOffset(), log().startOffset());
+        return copies()
+                && log().stableOffset() > from
+                && (isIntervalOver() || log().stableBytesFrom(from) >= limits.objectBytes());
+    }
+
+    /** An upload time in the future comes from a wrong clock, and must not stop uploads. */
+    boolean isIntervalOver() {
+        long ageMs = look.wallMs() - extent().uploadedMs();
+        return ageMs < 0 || ageMs >= log().tier().uploadIntervalMs() || extent().uploadedMs() == 0;
+    }
+
+    /**
+     * True if the whole log is to be uploaded again, in place of these objects. That keeps a backup within twice the size
+     * of its compacted log, and removes the values whose tombstones it has missed.
+     */
+    boolean isRewriteDue(ManifestDraft present, boolean wouldAppend) {
+        boolean isPossible = copies()
+                && extent().hasRecords()
+                && log().stableOffset() >= extent().endOffset()
+                && log().stableOffset() > log().startOffset();
+        boolean isBloated = extent().isBackup() && extent().sizeBytes() > 2 * log().sizeBytes() && isIntervalOver();
+        return isPossible
+                && (extent().isBackup() != wantsBackup()
+                        || isBloated
+                        || (wouldAppend && present.mayMissTombstone(extent().endOffset(), log())));
+    }
+
+    /** Where the partition is to start. A backup follows its local log, which has its own retention. */
+    long startOffset(ManifestDraft draft) {
+        if (draft.isBackup()) {
+            return log().startOffset();
+        }
+        if (!log().cleanup().deletes()) {
+            return log().wantedStartOffset();
+        }
+        OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(look.wallMs()) : OptionalLong.empty();
+        return Math.max(
+                log().wantedStartOffset(),
+                RetentionPolicy.logStart(wholeLog(draft), log().cleanup().retention(), log().highWatermark(), wallMs));
+    }
+
+    /**
+     * The objects, and then the local segments beyond them. The segment that the last object ends in counts no bytes.
+     * So no byte counts twice, and nothing within {@code retention.bytes} is deleted.
+     */
+    private List<RetainedSegment> wholeLog(ManifestDraft draft) {
+        List<RetainedSegment> whole = new ArrayList<>();
+        for (RemoteObject entry : draft.entries()) {
+            whole.add(new RetainedSegment(
+                    entry.baseOffset(),
+                    entry.nextOffset(),
+                    entry.sizeBytes(),
+                    entry.maxTimestampMs(),
+                    entry.uploadedMs()));
+        }
+        long end = draft.endOffset();
+        for (RetainedSegment local : log().segments()) {
+            if (local.baseOffset() >= end || (local.nextOffset() > end && whole.isEmpty())) {
+                whole.add(local);
+            } else if (local.nextOffset() > end) {
+                whole.add(
+                        new RetainedSegment(end, local.nextOffset(), 0, local.maxTimestampMs(), local.lastAppendMs()));
+            }
+        }
+        // The policy spares the last segment, as the one that is written to.
+        if (log().segments().getLast().nextOffset() <= end) {
+            whole.add(new RetainedSegment(end, end, 0, -1, look.wallMs()));
+        }
+        return whole;
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Deletes the keys that no manifest will name again: those that a commit has dropped, and those that a sweep finds.
+ * It remembers a limited number of them, and leaves the rest to the next sweep.
+ */
+final class Sweeper {
+    static final int KEYS_MAX = 2 * ObjectStore.KEYS_MAX;
+    private static final long PAUSE_MS_MAX = 600_000;
+
+    private final RemoteKeys keys;
+    private final RemoteLimits limits;
+    private final RetryPause pause = new RetryPause(PAUSE_MS_MAX);
+
+    /** When each key may be deleted, the earliest first. */
+    private final Map<String, Long> dueMs = new LinkedHashMap<>();
+
+    private long sweepAtMs;
+
+    /** The first sweep finds what earlier leaders have left. It waits for their last requests to arrive. */
+    Sweeper(RemoteKeys keys, RemoteLimits limits, long nowMs) {
+        this.keys = keys;
+        this.limits = limits;
+        this.sweepAtMs = nowMs + limits.deleteDelayMs();
+    }
+
+    /** Keys outside the partition's prefix belong to the cluster that this one was restored from, and are kept. */
+    void discard(String key, long nowMs) {
+        if (dueMs.size() >= KEYS_MAX) {
+            sweepSoon(nowMs);
+        } else if (key.startsWith(keys.prefix())) {
+            dueMs.putIfAbsent(key, nowMs + limits.deleteDelayMs());
+        }
+    }
+
+    /** The store may hold keys that are not known here. */
+    void sweepSoon(long nowMs) {
+        sweepAtMs = Math.min(sweepAtMs, nowMs + limits.deleteDelayMs());
+    }
+
+    /** The pointer was set from outside, and may name any of the remembered keys. */
+    void forget(long nowMs) {
+        dueMs.clear();
+        sweepSoon(nowMs);
+    }
+
+    Optional<RemoteEffect> deletion(long nowMs) {
+        List<String> due = dueMs.entrySet().stream()
+                .takeWhile(key -> key.getValue() <= nowMs)
+                .limit(ObjectStore.KEYS_MAX)
+                .map(Map.Entry::getKey)
+                .toList();
+        return due.isEmpty() || !pause.isOver(nowMs) ? Optional.empty() : Optional.of(new RemoteEffect.Delete(due));
+    }
+
+    /** A sweep is useless while deletions fail, as it could remember nothing more. */
+    boolean isSweepDue(long nowMs) {
+        return nowMs >= sweepAtMs && pause.isOver(nowMs) && dueMs.size() < KEYS_MAX;
+    }
+
+    /**
+     * A key of an earlier leader epoch can never be committed. Neither can one of this epoch, because a sweep runs only
+     * while no change is under way. A key of a later epoch belongs to a successor of which this leader has not heard.
+     */
+    void swept(List<String> listed, Set<String> named, long nowMs) {
+        pause.succeeded();
+        sweepAtMs = nowMs + limits.sweepIntervalMs();
+        for (String key : listed) {
+            boolean isDead = RemoteKeys.parse(key)
+                    .filter(name -> name.leaderEpoch() <= keys.leaderEpoch())
+                    .isPresent();
+            if (isDead && !named.contains(key)) {
+                discard(key, nowMs);
+            }
+        }
+    }
+
+    void deleted(List<String> gone) {
+        pause.succeeded();
+        gone.forEach(dueMs::remove);
+    }
+
+    void failed(long nowMs) {
+        pause.failed(nowMs);
+    }
+}

@@ -1,0 +1,117 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.ObjectIndex;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.PartitionId;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The manifests, pages and indexes that readers have used last, within about a number of bytes. Safe for use by several
+ * threads.
+ */
+final class ObjectCatalog {
+    private static final int ENTRY_BYTES = 256;
+
+    private record Kept(Object value, long sizeBytes) {}
+
+    private final Downloads downloads;
+    private final long bytesMax;
+
+    /** Pages and indexes by their keys, and one manifest by each partition's id; the least recently used first. */
+    private final Map<Object, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long usedBytes;
+
+    /** A manifest with its key. */
+    private record Known(String key, Manifest manifest) {}
+
+    private record Page(List<RemoteObject> objects) {}
+
+    ObjectCatalog(Downloads downloads, long bytesMax) {
+        this.downloads = downloads;
+        this.bytesMax = bytesMax;
+    }
+
+    synchronized long usedBytes() {
+        return usedBytes;
+    }
+
+    CompletableFuture<Manifest> manifest(PartitionId partition, RemoteSpan span) {
+        return find(partition, Known.class)
+                .filter(known -> known.key().equals(span.manifestKey()))
+                .map(known -> CompletableFuture.completedFuture(known.manifest()))
+                .orElseGet(() -> downloads.manifest(span.manifestKey()).thenApply(manifest -> {
+                    keep(
+                            partition,
+                            new Known(span.manifestKey(), manifest),
+                            (manifest.entries().size() + 4L) * ENTRY_BYTES);
+                    return manifest;
+                }));
+    }
+
+    /** The manifest that was loaded last, which may be out of date. */
+    Optional<Manifest> lastManifest(PartitionId partition) {
+        return find(partition, Known.class).map(Known::manifest);
+    }
+
+    /** The objects that an entry stands for. */
+    CompletableFuture<List<RemoteObject>> objects(RemoteObject entry) {
+        if (!entry.isPage()) {
+            return CompletableFuture.completedFuture(List.of(entry));
+        }
+        return find(entry.key(), Page.class)
+                .map(page -> CompletableFuture.completedFuture(page.objects()))
+                .orElseGet(() -> downloads.page(entry).thenApply(objects -> {
+                    keep(entry.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
+                    return objects;
+                }));
+    }
+
+    CompletableFuture<ObjectIndex> index(RemoteObject object) {
+        return find(object.key(), ObjectIndex.class)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> downloads.index(object).thenApply(index -> {
+                    keep(object.key(), index, ENTRY_BYTES + 2L * object.indexBytes());
+                    return index;
+                }));
+    }
+
+    /** The chunk that holds an offset of the span. */
+    CompletableFuture<ChunkCache.Location> locate(PartitionId partition, RemoteSpan span, long offset) {
+        return manifest(partition, span)
+                .thenCompose(manifest -> holding(manifest.entries(), offset, span))
+                .thenCompose(this::objects)
+                .thenCompose(objects -> holding(objects, offset, span))
+                .thenCompose(object -> index(object)
+                        .thenApply(index -> new ChunkCache.Location(object, index, index.chunkOf(offset))));
+    }
+
+    private static CompletableFuture<RemoteObject> holding(List<RemoteObject> entries, long offset, RemoteSpan span) {
+        return RemoteObject.holding(entries, offset)
+                .filter(entry -> entry.baseOffset() <= offset)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        StoreException.damaged(span.manifestKey(), "it lists no object with offset " + offset)));
+    }
+
+    private synchronized <T> Optional<T> find(Object key, Class<T> type) {
+        return Optional.ofNullable(kept.get(key)).map(Kept::value).map(type::cast);
+    }
+
+    private synchronized void keep(Object key, Object value, long sizeBytes) {
+        Kept former = kept.put(key, new Kept(value, sizeBytes));
+        usedBytes += sizeBytes - (former == null ? 0 : former.sizeBytes());
+        for (Iterator<Kept> oldest = kept.values().iterator(); usedBytes > bytesMax; oldest.remove()) {
+            usedBytes -= oldest.next().sizeBytes();
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.CommittedRead;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.offset.RemoteTimes;
+import io.lograft.broker.service.read.ReadSource;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchRewriter;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives readers the local batches of a partition at once, and older ones once they are downloaded. Safe for use by several
+ * threads.
+ */
+public final class RemoteReads implements ReadSource {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
+    private static final long TICK_MS = 250;
+    private static final long WARN_AGAIN_MS = 10_000;
+
+    private final Downloads downloads;
+    private final EventLoop loop;
+    private final ObjectCatalog catalog;
+    private final ChunkCache chunks;
+    private final RemoteSearch search;
+
+    /** Owned by the loop. */
+    private long warnAtMs = Long.MIN_VALUE;
+
+    /** The loop runs a timer, and logs failures. */
+    public RemoteReads(StoreCalls store, long cacheBytes, EventLoop loop) {
+        this.downloads = new Downloads(store);
+        this.loop = loop;
+        this.catalog = new ObjectCatalog(downloads, cacheBytes / 4);
+        this.chunks = new ChunkCache(cacheBytes - cacheBytes / 4, loop.clock()::nowMs);
+        this.search = new RemoteSearch(downloads, catalog, loop.clock()::nowMs);
+        loop.scheduleEvery(TICK_MS, chunks::tick);
+    }
+
+    public RemoteTimes times() {
+        return search;
+    }
+
+    public long cachedBytes() {
+        return catalog.usedBytes() + chunks.usedBytes();
+    }
+
+    @Override
+    public Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
+        if (offset >= partition.log().logStartOffset()) {
+            return Optional.empty();
+        }
+        RemoteSpan span = partition.log().remote();
+        if (offset < span.startOffset()
+                || offset >= span.endOffset()
+                || chunks.find(spot(partition, offset)).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(chunks.request(spot(partition, offset), new PartitionOrigin(partition))
+                // If the object has expired meanwhile, the reader finds its offset out of range.
+                .exceptionallyCompose(failure -> offset < partition.log().firstOffset()
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure)));
+    }
+
+    @Override
+    public LogRead read(
+            PartitionRuntime partition,
+            long offset,
+            ReadLimit limit,
+            long endOffsetExclusive,
+            IntFunction<ByteBuffer> memory)
+            throws IOException {
+        LogRead local = partition.log().read(offset, limit, endOffsetExclusive, memory);
+        return isLocal(partition, offset, local)
+                ? local
+                : readOlder(partition, offset, limit, endOffsetExclusive).read();
+    }
+
+    @Override
+    public CommittedRead readCommitted(
+            PartitionRuntime partition,
+            long offset,
+            ReadLimit limit,
+            long endOffsetExclusive,
+            IntFunction<ByteBuffer> memory)
+            throws IOException {
+        CommittedRead local = partition.log().readCommitted(offset, limit, endOffsetExclusive, memory);
+        return isLocal(partition, offset, local.read())
+                ? local
+                : readOlder(partition, offset, limit, endOffsetExclusive);
+    }
+
+    /** The local start follows a committed start only after a moment. */
+    private static boolean isLocal(PartitionRuntime partition, long offset, LogRead read) {
+        return read instanceof LogRead.OutOfRange outside
+                ? offset >= outside.logStartOffset()
+                : offset >= partition.log().remote().startOffset();
+    }
+
+    private CommittedRead readOlder(PartitionRuntime partition, long offset, ReadLimit limit, long end) {
+        PartitionLog log = partition.log();
+        long localStart = log.logStartOffset();
+        RemoteSpan span = log.remote();
+        if (offset < span.firstOffset(localStart)) {
+            return new CommittedRead(
+                    new LogRead.OutOfRange(span.firstOffset(localStart), log.logEndOffset()), List.of());
+        }
+        if (offset >= span.endOffset() && offset < localStart) {
+            // The log has lost records before they were uploaded.
+            long next = Math.min(localStart, offset + Integer.MAX_VALUE);
+            ByteBuffer filler = BatchRewriter.filler(offset, next - 1, Math.max(0, span.epochAt(offset)));
+            return new CommittedRead(new LogRead.Batches(List.of(filler), next, filler.remaining()), List.of());
+        }
+        Optional<ChunkCache.Loaded> chunk = chunks.find(spot(partition, offset));
+        if (chunk.isEmpty()) {
+            // The offset has left the disk since the reader prepared it.
+            partition.wakeWatchers();
+            return new CommittedRead(new LogRead.Batches(List.of(), offset, 0), List.of());
+        }
+        LogRead.Batches batches = slice(chunk.get().batches(), offset, limit, end);
+        if (batches.nextOffset() == chunk.get().nextOffset() || batches.nextOffset() >= localStart) {
+            chunks.consumed(chunk.get(), new PartitionOrigin(partition), Math.min(localStart, span.endOffset()));
+        }
+        return new CommittedRead(batches, chunk.get().aborted());
+    }
+
+    /** Whole batches from the one that holds the offset, by the rules of a local read. */
+    private static LogRead.Batches slice(ByteBuffer chunk, long offset, ReadLimit limit, long end) {
+        int from = 0;
+        int to = 0;
+        long next = offset;
+        while (to < chunk.limit()) {
+            BatchHeader batch = BatchHeader.read(chunk, to);
+            int room = to == from ? limit.firstBatchBytesMax() : limit.bytesMax() - (to - from);
+            if (batch.nextOffset() <= offset) {
+                from += batch.sizeBytes();
+            } else if (batch.sizeBytes() > room || batch.nextOffset() > end) {
+                break;
+            } else {
+                next = batch.nextOffset();
+            }
+            to += batch.sizeBytes();
+        }
+        return new LogRead.Batches(to == from ? List.of() : List.of(chunk.slice(from, to - from)), next, to - from);
+    }
+
+    private static ChunkCache.Spot spot(PartitionRuntime partition, long offset) {
+        return new ChunkCache.Spot(partition.id(), partition.view().leaderEpoch(), offset);
+    }
+
+    private final class PartitionOrigin implements ChunkCache.Origin {
+        private final PartitionRuntime partition;
+
+        PartitionOrigin(PartitionRuntime partition) {
+            this.partition = partition;
+        }
+
+        @Override
+        public CompletableFuture<ChunkCache.Location> locate(long offset) {
+            return logged(catalog.locate(partition.id(), partition.log().remote(), offset));
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> download(ChunkCache.Location location) {
+            return logged(downloads.chunk(location.object(), location.chunk()));
+        }
+
+        /** Kafka's protocol has no room for the message, so the broker's log is where an operator finds it. */
+        private <T> CompletableFuture<T> logged(CompletableFuture<T> answer) {
+            return answer.whenComplete((value, failure) -> {
+                if (failure != null) {
+                    loop.execute(() -> warn(partition.name(), StoreException.unwrap(failure)));
+                }
+            });
+        }
+    }
+
+    private void warn(String partition, Throwable failure) {
+        if (loop.clock().nowMs() >= warnAtMs) {
+            warnAtMs = loop.clock().nowMs() + WARN_AGAIN_MS;
+            LOG.warn("{}: cannot read from remote storage: {}", partition, failure.getMessage());
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.broker.log.state.RemoteSpan;
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.ObjectIndex;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.offset.RemoteTimes;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchFault;
+import io.lograft.record.BatchReader;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Finds records by time in remote storage. The pointer, the manifest and the index each have the greatest timestamp of
+ * what they list, so a search downloads one chunk, and none if the time is after all uploads. Safe for use by several
+ * threads.
+ */
+final class RemoteSearch implements RemoteTimes {
+    /** How long an estimate waits before it asks for a partition's manifest again. */
+    private static final long LOAD_AGAIN_MS = 300_000;
+
+    private final Downloads downloads;
+    private final ObjectCatalog catalog;
+    private final LongSupplier nowMs;
+
+    /** When an estimate last asked for each manifest; the earliest first. Guarded by this object's monitor. */
+    private final Map<PartitionId, Long> loadedMs = new LinkedHashMap<>();
+
+    RemoteSearch(Downloads downloads, ObjectCatalog catalog, LongSupplier nowMs) {
+        this.downloads = downloads;
+        this.catalog = catalog;
+        this.nowMs = nowMs;
+    }
+
+    @Override
+    public CompletableFuture<Optional<OffsetAndTime>> firstFrom(PartitionRuntime partition, long timestampMs) {
+        return search(partition, timestampMs, scope -> scope.first(timestampMs));
+    }
+
+    @Override
+    public CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs) {
+        return search(
+                partition,
+                timestampMs,
+                scope -> scope.greatestMs()
+                        .thenCompose(greatestMs -> greatestMs < timestampMs ? nothing() : scope.first(greatestMs)));
+    }
+
+    private CompletableFuture<Optional<OffsetAndTime>> search(
+            PartitionRuntime partition,
+            long timestampMs,
+            Function<Scope, CompletableFuture<Optional<OffsetAndTime>>> search) {
+        long localStart = partition.log().logStartOffset();
+        RemoteSpan span = partition.log().remote();
+        if (span.firstOffset(localStart) >= localStart || span.maxTimestampMs() < timestampMs) {
+            return nothing();
+        }
+        return catalog.manifest(partition.id(), span)
+                .thenCompose(manifest -> search.apply(new Scope(manifest, span.startOffset(), localStart)));
+    }
+
+    private static CompletableFuture<Optional<OffsetAndTime>> nothing() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** The first finding among the candidates, each searched only if those before it have none. */
+    private static <T> CompletableFuture<Optional<OffsetAndTime>> firstAmong(
+            Stream<T> candidates, Function<T, CompletableFuture<Optional<OffsetAndTime>>> search) {
+        CompletableFuture<Optional<OffsetAndTime>> result = nothing();
+        for (T candidate : candidates.toList()) {
+            result = result.thenCompose(
+                    found -> found.isPresent() ? CompletableFuture.completedFuture(found) : search.apply(candidate));
+        }
+        return result;
+    }
+
+    /** The objects with records from the partition's start to below its local start. */
+    private final class Scope {
+        private final Manifest manifest;
+        private final long start;
+        private final long localStart;
+
+        Scope(Manifest manifest, long start, long localStart) {
+            this.manifest = manifest;
+            this.start = start;
+            this.localStart = localStart;
+        }
+
+        private Stream<RemoteObject> within(List<RemoteObject> entries) {
+            return entries.stream().filter(entry -> entry.nextOffset() > start && entry.baseOffset() < localStart);
+        }
+
+        private Stream<ObjectIndex.Chunk> within(ObjectIndex index) {
+            return index.chunks().stream().filter(chunk -> chunk.nextOffset() > start);
+        }
+
+        CompletableFuture<Optional<OffsetAndTime>> first(long timestampMs) {
+            Predicate<RemoteObject> reaches = entry -> entry.maxTimestampMs() >= timestampMs;
+            return firstAmong(
+                    within(manifest.entries()).filter(reaches),
+                    entry -> catalog.objects(entry)
+                            .thenCompose(objects -> firstAmong(
+                                    within(objects).filter(reaches), object -> firstIn(object, timestampMs))));
+        }
+
+        private CompletableFuture<Optional<OffsetAndTime>> firstIn(RemoteObject object, long timestampMs) {
+            return catalog.index(object)
+                    .thenCompose(index -> firstAmong(
+                            within(index).filter(chunk -> chunk.maxTimestampMs() >= timestampMs),
+                            chunk -> firstAndGreatest(object, chunk, timestampMs)
+                                    .thenApply(records -> records.stream().findFirst())));
+        }
+
+        /** Only the first chunk may have its greatest timestamp in a deleted record, so only that one is downloaded. */
+        CompletableFuture<Long> greatestMs() {
+            List<RemoteObject> entries = within(manifest.entries()).toList();
+            return catalog.objects(entries.getFirst()).thenCompose(ofFirst -> {
+                List<RemoteObject> objects = within(ofFirst).toList();
+                long laterMs = Stream.concat(
+                                entries.stream().skip(1), objects.stream().skip(1))
+                        .mapToLong(RemoteObject::maxTimestampMs)
+                        .max()
+                        .orElse(-1);
+                RemoteObject first = objects.getFirst();
+                return first.baseOffset() >= start || first.maxTimestampMs() <= laterMs
+                        ? CompletableFuture.completedFuture(Math.max(laterMs, first.maxTimestampMs()))
+                        : greatestIn(first).thenApply(firstMs -> Math.max(firstMs, laterMs));
+            });
+        }
+
+        private CompletableFuture<Long> greatestIn(RemoteObject object) {
+            return catalog.index(object).thenCompose(index -> {
+                long laterMs = within(index)
+                        .skip(1)
+                        .mapToLong(ObjectIndex.Chunk::maxTimestampMs)
+                        .max()
+                        .orElse(-1);
+                return firstAndGreatest(object, index.chunks().get(index.chunkOf(start)), laterMs)
+                        .thenApply(records ->
+                                records.isEmpty() ? laterMs : records.getLast().timestampMs());
+            });
+        }
+
+        /** Of a chunk's records from the start on with this timestamp or a later one: the first, and the greatest. */
+        private CompletableFuture<List<OffsetAndTime>> firstAndGreatest(
+                RemoteObject object, ObjectIndex.Chunk chunk, long timestampMs) {
+            return downloads.chunk(object, chunk).thenCompose(batches -> {
+                List<OffsetAndTime> found = new ArrayList<>();
+                for (BatchReader reader = BatchReader.over(batches); reader.advance(); ) {
+                    if (reader.batch().header().maxTimestampMs() < timestampMs) {
+                        continue;
+                    }
+                    Optional<BatchFault> fault = reader.batch().outline((offset, recordMs, hasKey) -> {
+                        if (offset >= start
+                                && (found.isEmpty()
+                                        ? recordMs >= timestampMs
+                                        : recordMs > found.getLast().timestampMs())) {
+                            found.subList(Math.min(1, found.size()), found.size())
+                                    .clear();
+                            found.add(new OffsetAndTime(offset, recordMs));
+                        }
+                        return true;
+                    });
+                    if (fault.isPresent()) {
+                        return CompletableFuture.failedFuture(
+                                StoreException.damaged(object.key(), fault.get().message()));
+                    }
+                }
+                return CompletableFuture.completedFuture(found);
+            });
+        }
+    }
+
+    /**
+     * Interpolates between the greatest timestamps of two entries. Until the manifest is loaded, the answer is the
+     * greatest timestamp of all uploads, which makes the age too low.
+     */
+    @Override
+    public long estimateMs(PartitionRuntime partition, long offset) {
+        RemoteSpan span = partition.log().remote();
+        long beforeMs = -1;
+        for (RemoteObject entry :
+                catalog.lastManifest(partition.id()).map(Manifest::entries).orElse(List.of())) {
+            if (offset < entry.nextOffset()) {
+                double share = (double) Math.max(0, offset - entry.baseOffset())
+                        / (double) (entry.nextOffset() - entry.baseOffset());
+                return beforeMs < 0
+                        ? entry.maxTimestampMs()
+                        : beforeMs + (long) (share * (double) (entry.maxTimestampMs() - beforeMs));
+            }
+            beforeMs = entry.maxTimestampMs();
+        }
+        if (span.hasRecords() && mayLoad(partition.id())) {
+            // A failure leaves the rough answer. Readers and uploads report the store's trouble.
+            catalog.manifest(partition.id(), span);
+        }
+        return span.maxTimestampMs();
+    }
+
+    private synchronized boolean mayLoad(PartitionId partition) {
+        long now = nowMs.getAsLong();
+        for (Iterator<Long> oldest = loadedMs.values().iterator();
+                oldest.hasNext() && now - oldest.next() >= LOAD_AGAIN_MS; ) {
+            oldest.remove();
+        }
+        return loadedMs.putIfAbsent(partition, now) == null;
+    }
+}

@@ -1,0 +1,84 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the objects of deleted topics after a delay, one topic at a time. The live broker with the lowest id does it.
+ * Each step can be repeated, so it does no harm if two brokers do it for a while. Owned by: the context's loop.
+ */
+final class DeletedTopics {
+    private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
+    private static final long RETRY_MS = 30_000;
+
+    private final RemoteContext context;
+    private final long delayMs;
+    private long nextStepMs = Long.MIN_VALUE;
+
+    DeletedTopics(RemoteContext context, long delayMs) {
+        this.context = context;
+        this.delayMs = delayMs;
+    }
+
+    void tick(ClusterImage image) {
+        Collection<DeletedTopicRecord> deleted = image.remote().deletedTopics().values();
+        if (deleted.isEmpty() || context.loop().clock().nowMs() < nextStepMs || !isInCharge(image)) {
+            return;
+        }
+        long wallMs = context.loop().clock().wallMs();
+        // Dates come first, as they need no store.
+        deleted.stream()
+                .filter(topic -> topic.deletedMs() == 0 || topic.isPurging() || wallMs - topic.deletedMs() >= delayMs)
+                .min(Comparator.comparingLong(DeletedTopicRecord::deletedMs))
+                .ifPresent(topic -> take(step(image, topic, wallMs), topic));
+    }
+
+    private boolean isInCharge(ClusterImage image) {
+        return image.replicaBrokers().stream()
+                .filter(BrokerImage::isLive)
+                .findFirst()
+                .filter(broker -> broker.id().equals(context.self().get().id()))
+                .isPresent();
+    }
+
+    private CompletableFuture<Void> step(ClusterImage image, DeletedTopicRecord topic, long wallMs) {
+        TopicId id = topic.topic().id();
+        if (topic.deletedMs() == 0) {
+            return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.DATED, Math.max(1, wallMs)));
+        }
+        if (!topic.isPurging()) {
+            return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGING, 0));
+        }
+        return context.store()
+                .list(RemoteKeys.ofTopic(image.clusterId(), id), "")
+                .thenCompose(listed -> listed.isEmpty()
+                        ? context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGED, 0))
+                        : context.store()
+                                .delete(listed.stream()
+                                        .map(ObjectStore.Listed::key)
+                                        .toList()));
+    }
+
+    private void take(CompletableFuture<Void> step, DeletedTopicRecord topic) {
+        nextStepMs = Long.MAX_VALUE;
+        context.when(step, (done, failure) -> {
+            nextStepMs = context.loop().clock().nowMs() + (failure == null ? 0 : RETRY_MS);
+            if (failure != null) {
+                LOG.warn(
+                        "cannot delete the objects of the deleted topic {} yet: {}",
+                        topic.topic().name(),
+                        failure.getMessage());
+            }
+        });
+    }
+}

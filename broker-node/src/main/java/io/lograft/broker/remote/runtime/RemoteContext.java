@@ -1,0 +1,63 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What the parts of {@link RemoteLogs} use of the broker.
+ *
+ * @param self this broker's present registration
+ * @param quorum completes once this broker's image has the change, and never exceptionally
+ * @param loop owns all state of this package
+ * @param logReaders read the batches for uploads, which may wait for the disk
+ * @param random makes keys unique
+ */
+public record RemoteContext(
+        Supplier<BrokerRef> self,
+        Supplier<ClusterImage> image,
+        Function<MetadataCommand, CompletableFuture<CommandReply>> quorum,
+        PartitionRegistry partitions,
+        StoreCalls store,
+        EventLoop loop,
+        Executor logReaders,
+        LongSupplier random) {
+
+    Downloads downloads() {
+        return new Downloads(store);
+    }
+
+    /** Fails with the quorum's message if the command is refused or not answered. */
+    CompletableFuture<Void> submit(MetadataCommand command) {
+        return quorum.apply(command)
+                .thenCompose(
+                        reply -> reply.isOk() ? CompletableFuture.completedFuture(null) : failure(reply.message()));
+    }
+
+    static <T> CompletableFuture<T> failure(String message) {
+        return CompletableFuture.failedFuture(new StoreException(StoreException.Kind.UNAVAILABLE, message));
+    }
+
+    /** Takes an answer on the loop. The failure is null after a success; any but the store's is a bug. */
+    <T> void when(CompletableFuture<T> answer, BiConsumer<T, StoreException> step) {
+        answer.whenComplete((value, failure) -> loop.execute(() -> {
+            Throwable cause = StoreException.unwrap(failure);
+            if (cause != null && !(cause instanceof StoreException)) {
+                throw new IllegalStateException("a step in remote storage has failed unexpectedly", cause);
+            }
+            step.accept(value, (StoreException) cause);
+        }));
+    }
+}

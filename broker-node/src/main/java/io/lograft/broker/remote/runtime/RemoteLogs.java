@@ -1,0 +1,115 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.RemoteEffect;
+import io.lograft.broker.remote.RemoteEvent;
+import io.lograft.broker.remote.RemoteLimits;
+import io.lograft.broker.remote.RemoteLog;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Keeps a {@link RemoteLogRuntime} for each partition that this broker leads and that uses remote storage. Owned by: the
+ * context's loop, but for the public methods, which any thread may call.
+ */
+public final class RemoteLogs {
+    private static final long LOOK_MS = 1_000;
+
+    /**
+     * The broker's settings.
+     *
+     * @param topicDeleteDelayMs how long the objects of a deleted topic are kept
+     * @param producerExpiryMs how long an object's footer keeps a producer that appends nothing
+     */
+    public record Settings(
+            RemoteLimits limits, long uploadBytesPerSecond, long topicDeleteDelayMs, long producerExpiryMs) {}
+
+    private final RemoteContext context;
+    private final RemoteLimits limits;
+    private final Function<PartitionId, Interceptor<RemoteEvent, RemoteEffect>> interceptors;
+    private final Uploads uploads;
+    private final DeletedTopics deletedTopics;
+    private final Map<PartitionId, RemoteLogRuntime> led = new TreeMap<>();
+    private long seenIndex = -1;
+    private volatile long overdueMs;
+    private volatile long sizeBytes;
+
+    public RemoteLogs(
+            RemoteContext context,
+            Settings settings,
+            Function<PartitionId, Interceptor<RemoteEvent, RemoteEffect>> interceptors) {
+        this.context = context;
+        this.limits = settings.limits();
+        this.interceptors = interceptors;
+        this.uploads = new Uploads(context, settings);
+        this.deletedTopics = new DeletedTopics(context, settings.topicDeleteDelayMs());
+    }
+
+    /** Runs until the loop is closed. */
+    public void start() {
+        context.loop().scheduleEvery(LOOK_MS, this::tick);
+    }
+
+    /** The longest time for which an upload of a partition that is led here has been due. */
+    public long overdueMs() {
+        return overdueMs;
+    }
+
+    /** What the partitions that are led here have in remote storage. */
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    private void tick() {
+        ClusterImage image = context.image().get();
+        if (image.index() != seenIndex) {
+            seenIndex = image.index();
+            led.values().removeIf(runtime -> runtime.stopUnlessLed(image));
+            image.topics().forEach(topic -> addLed(image, topic));
+            sizeBytes = led.keySet().stream()
+                    .mapToLong(id -> image.remote().log(id).extent().sizeBytes())
+                    .sum();
+        }
+        led.values().forEach(RemoteLogRuntime::look);
+        overdueMs = led.values().stream()
+                .mapToLong(RemoteLogRuntime::overdueMs)
+                .max()
+                .orElse(0);
+        deletedTopics.tick(image);
+    }
+
+    /** A runtime stays for the whole leader epoch, even if the topic turns uploads off: it may have a commit in doubt. */
+    private void addLed(ClusterImage image, TopicImage topic) {
+        if (TierConfig.of(topic.configs()).mode() != TierConfig.Mode.COPY
+                && image.remote().logs(topic.id()).isEmpty()) {
+            return;
+        }
+        for (PartitionImage partition : topic.partitions()) {
+            PartitionId id = new PartitionId(topic.id(), partition.partition());
+            if (partition.isLedBy(context.self().get().id()) && !led.containsKey(id)) {
+                RemoteKeys keys =
+                        new RemoteKeys(RemoteKeys.ofPartition(image.clusterId(), id), partition.leaderEpoch());
+                RemoteLog core = new RemoteLog(
+                        image.remote().log(id),
+                        keys,
+                        limits,
+                        context.random(),
+                        context.loop().clock().nowMs());
+                led.put(
+                        id,
+                        new RemoteLogRuntime(
+                                new LedPartition(context, id, image.nameOf(id), partition.leaderEpoch()),
+                                core,
+                                uploads,
+                                interceptors.apply(id)));
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.lograft.broker.service.offset;
+
+import io.lograft.broker.log.state.OffsetAndTime;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds records by time among those that only remote storage has. No call waits, and a future fails with a message for
+ * the client. Safe for use by several threads.
+ */
+public interface RemoteTimes {
+    /** For a broker whose records are all local. */
+    RemoteTimes NONE = new RemoteTimes() {
+        @Override
+        public CompletableFuture<Optional<OffsetAndTime>> firstFrom(PartitionRuntime partition, long timestampMs) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+
+        @Override
+        public CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+
+        @Override
+        public long estimateMs(PartitionRuntime partition, long offset) {
+            return OffsetFinding.NONE;
+        }
+    };
+
+    /** The first record with this timestamp or a later one. */
+    CompletableFuture<Optional<OffsetAndTime>> firstFrom(PartitionRuntime partition, long timestampMs);
+
+    /** The first record with the greatest timestamp, if that is this one or a later one. */
+    CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs);
+
+    /** About the timestamp of the record at an offset. Downloads no record, as every scrape of metrics asks for it. */
+    long estimateMs(PartitionRuntime partition, long offset);
+}

@@ -1,0 +1,105 @@
+package io.lograft.broker.remote;
+
+import static io.lograft.broker.remote.TieredBroker.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.Compaction;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.KeyHasher;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The copy of a compacted partition in the store. */
+final class CompactedBackupTest {
+    private final TieredBroker broker = new TieredBroker(UploadTest.TIERED);
+
+    @BeforeEach
+    void compactWithoutDelay() {
+        broker.cleanUpBy(new CleanupConfig(
+                false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0.01, 0, Long.MAX_VALUE, 0)));
+    }
+
+    private void compact() throws IOException {
+        broker.pass(2_000);
+        broker.replica().checkpointed(broker.await(broker.replica().state()));
+        broker.settle();
+        PartitionLog log = broker.log();
+        Compaction.Host host = new Compaction.Host() {
+            @Override
+            public boolean moved(long bytes) {
+                return true;
+            }
+
+            @Override
+            public boolean replace(Compaction.Replacement replacement) throws IOException {
+                return log.replace(replacement, broker.wallMs());
+            }
+        };
+        CompactionPolicy.Plan plan =
+                log.compactionPlan(log.logEndOffset(), broker.wallMs()).orElseThrow();
+        log.compacted(log.beginCompaction(
+                        plan, broker.wallMs(), new Compaction.Means(1 << 16, 4096, host, new KeyHasher(1, 2)))
+                .run());
+    }
+
+    @Test
+    void theBrokerKeepsEveryRecordAndRefillsAnEmptyLeader() {
+        broker.write(50);
+        broker.assertSwept();
+        assertThat(broker.log().logStartOffset()).isZero();
+
+        broker.loseDisk();
+        broker.pass(3_000);
+        broker.store.refuses = call -> true;
+
+        assertThat(broker.readFrom(0)).isEqualTo(range(0, 50));
+    }
+
+    @Test
+    void theBackupStaysWithinTwiceTheCompactedLog() throws IOException {
+        for (int round = 0; round < 4; round++) {
+            broker.write(60);
+            compact();
+        }
+        broker.assertSwept();
+
+        assertThat(broker.pointer().extent().sizeBytes())
+                .isLessThanOrEqualTo(2 * broker.log().sizeBytes())
+                .isLessThan(8_000);
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(240);
+    }
+
+    @Test
+    void aValueWhoseTombstoneWasNeverUploadedDoesNotComeBack() throws IOException {
+        broker.write(TieredBroker.batch(BatchOptions.plain(Compression.NONE), TieredBroker.BEGIN_MS, "gone"));
+        broker.pass(3_000);
+        broker.store.refuses = call -> true;
+        BatchBuilder tombstone = new BatchBuilder(1024);
+        tombstone.append(TieredBroker.BEGIN_MS, "gone".getBytes(StandardCharsets.UTF_8), null);
+        broker.write(ByteBuffer.wrap(tombstone.build(BatchOptions.plain(Compression.NONE))));
+        for (int round = 0; round < 3; round++) {
+            broker.write(20);
+            compact();
+        }
+        List<Long> kept = broker.readFrom(0);
+        assertThat(kept).doesNotContain(0L, 1L);
+        broker.store.refuses = call -> false;
+        broker.assertSwept();
+
+        broker.loseDisk();
+        broker.pass(3_000);
+
+        assertThat(broker.readFrom(0)).isEqualTo(kept);
+    }
+}

@@ -1,0 +1,168 @@
+package io.lograft.broker.remote;
+
+import static io.lograft.broker.remote.TieredBroker.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadStart;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.TransactionMarker;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Reads and searches of records that only the store has. */
+final class RemoteReadTest {
+    private final TieredBroker broker = new TieredBroker(UploadTest.TIERED);
+
+    private void upload(int count) {
+        broker.write(count);
+        broker.pass(4_000);
+    }
+
+    @Test
+    void aDamagedOrMissingObjectIsNamedAndResetsNoReader() {
+        upload(60);
+        String damaged = broker.objects().get(0).key();
+        RemoteObject missing = broker.objects().get(1);
+        // The checksum of a batch does not cover its leader epoch.
+        broker.store.objects.get(damaged)[BatchHeader.LEADER_EPOCH_POSITION + 3] ^= 1;
+        broker.store.objects.remove(missing.key());
+
+        Map.of(0L, damaged, missing.baseOffset(), missing.key()).forEach((offset, key) -> {
+            ReadCursor cursor = broker.open(offset);
+            assertThat(broker.drain(cursor)).isEmpty();
+            assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+            assertThat(cursor.refusal().orElseThrow().message()).contains(key);
+        });
+        assertThat(broker.readFrom(missing.nextOffset())).isEqualTo(range(missing.nextOffset(), 60));
+    }
+
+    @Test
+    void aReaderWhoseObjectExpiresDuringItsDownloadIsOutOfRange() {
+        upload(60);
+        broker.isStalling = true;
+        ReadCursor cursor = broker.open(0);
+        broker.drain(cursor);
+        broker.isStalling = false;
+        broker.deleteRecords(40);
+        broker.assertSwept();
+
+        broker.stalled.forEach(Runnable::run);
+        broker.settle();
+
+        assertThat(broker.drain(cursor)).isEmpty();
+        assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void aSearchByTimeTakesAtMostThreeRequestsBesidesTheManifest() {
+        upload(300);
+        long before = broker.gets();
+
+        assertThat(broker.offset(new Position.AtOrAfter(TieredBroker.BEGIN_MS + 123)))
+                .isEqualTo(123);
+        assertThat(broker.gets() - before).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void aSearchForARecentTimeNeedsNoStore() {
+        upload(60);
+        broker.store.refuses = call -> true;
+        broker.write(5);
+
+        assertThat(broker.offset(new Position.AtOrAfter(TieredBroker.BEGIN_MS + 62)))
+                .isEqualTo(62);
+        assertThat(broker.offset(new Position.GreatestTime())).isEqualTo(64);
+        assertThat(((OffsetFinding.Refused) broker.ask(new Position.AtOrAfter(0))).code())
+                .isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+    }
+
+    @Test
+    void theGreatestTimeIsNotThatOfADeletedRecord() {
+        for (long aheadMs : new long[] {9_000, 1, 8_000}) {
+            broker.write(
+                    TieredBroker.batch(BatchOptions.plain(Compression.NONE), TieredBroker.BEGIN_MS + aheadMs, "k"));
+        }
+        upload(60);
+        assertThat(broker.offset(new Position.GreatestTime())).isZero();
+
+        broker.deleteRecords(1);
+
+        assertThat(broker.offset(new Position.GreatestTime())).isEqualTo(2);
+        assertThat(broker.offset(new Position.AtOrAfter(0))).isEqualTo(1);
+    }
+
+    @Test
+    void tellsWhereTheLocalAndTheRemotePartsEnd() {
+        assertThat(broker.offset(new Position.LastUploaded())).isEqualTo(-1);
+        upload(60);
+
+        assertThat(broker.offset(new Position.Earliest())).isZero();
+        assertThat(broker.offset(new Position.EarliestLocal()))
+                .isEqualTo(broker.log().logStartOffset())
+                .isPositive();
+        assertThat(broker.offset(new Position.LastUploaded())).isEqualTo(59);
+        assertThat(broker.offset(new Position.FirstNotUploaded())).isEqualTo(60);
+    }
+
+    @Test
+    void theAgeOfAnOldRecordCostsNoRequestForEachQuestion() {
+        upload(60);
+        broker.ask(new Position.AgeOf(30));
+        long before = broker.gets();
+
+        OffsetFinding.Found found = (OffsetFinding.Found) broker.ask(new Position.AgeOf(30));
+
+        assertThat(found.timestampMs() - TieredBroker.BEGIN_MS).isBetween(28L, 32L);
+        assertThat(broker.gets()).isEqualTo(before);
+    }
+
+    @Test
+    void readersKeepTheirPlacesInEpochsThatHaveLeftTheDisk() {
+        for (int epoch = 0; epoch < RemoteExtent.EPOCHS_MAX + 5; epoch++) {
+            broker.write(4);
+            broker.reelect();
+        }
+        broker.pass(4_000);
+
+        for (ReadStart.Style style : ReadStart.Style.values()) {
+            for (int epoch : new int[] {0, 10}) {
+                long offset = 4L * epoch + 2;
+                assertThat(broker.drain(broker.open(new ReadStart(offset, -1, epoch, style))))
+                        .startsWith(offset);
+            }
+        }
+        assertThat(broker.offset(new Position.EndOfEpoch(10))).isEqualTo(44);
+        assertThat(broker.offset(new Position.EndOfEpoch(0))).isGreaterThanOrEqualTo(4);
+    }
+
+    @Test
+    void anAbortedRecordIsSkippedWithoutALookAtTheObjectOfItsMarker() {
+        BatchOptions transactional = BatchOptions.idempotent(Compression.NONE, 9, (short) 0, 0)
+                .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE);
+        append(TieredBroker.batch(transactional, TieredBroker.BEGIN_MS, "k"));
+        upload(50);
+        assertThat(broker.pointer().extent().endOffset())
+                .as("an open transaction is not uploaded")
+                .isZero();
+        append(new TransactionMarker(9, (short) 0, TransactionMarker.Outcome.ABORT, 1).toBatch(TieredBroker.BEGIN_MS));
+        upload(20);
+        RemoteObject first = broker.objects().getFirst();
+        broker.store.refuses = call -> call.endsWith(".log") && !call.endsWith(first.key());
+
+        assertThat(broker.readFrom(0)).isEqualTo(range(1, first.nextOffset()));
+    }
+
+    /** Past the leader's question to the coordinator. */
+    private void append(ByteBuffer batch) {
+        broker.await(broker.replica().withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, broker.wallMs())));
+    }
+}

@@ -1,0 +1,475 @@
+package io.lograft.broker.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.BareHost;
+import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.runtime.RemoteContext;
+import io.lograft.broker.remote.runtime.RemoteLogs;
+import io.lograft.broker.remote.store.MemoryStore;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.CollectedFailures;
+import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ProduceWork;
+import io.lograft.broker.replica.runtime.RemoteSpec;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.UnansweredProposals;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerDirectories;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.control.Decision;
+import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.Isolation;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.ReplicateRequest;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.BatchReader;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/**
+ * A broker that leads one partition alone, with the real replica, quorum decisions, uploader and reader. It runs on the
+ * test's thread in virtual time, over a disk and a store in memory.
+ */
+public final class TieredBroker implements Clock {
+    public static final PartitionId ORDERS = new PartitionId(new TopicId(3, 4), 0);
+    public static final long BEGIN_MS = 1_700_000_000_000L;
+    private static final BrokerRef SELF = new BrokerRef(new BrokerId(1), 1);
+
+    public final MemoryStore store = new MemoryStore();
+
+    /** While it is set, the store's calls wait in {@link #stalled}. */
+    public boolean isStalling;
+
+    public final Queue<Runnable> stalled = new ArrayDeque<>();
+
+    /** The quorum does not get these commands. */
+    public Predicate<MetadataCommand> dropsCommand = command -> false;
+
+    /** The quorum carries these out, and the answer is lost. */
+    public Predicate<MetadataCommand> dropsReply = command -> false;
+
+    private final EventLoop loop = EventLoop.withoutThread("all", this, () -> hasWork(true));
+    private final PartitionRegistry registry = new PartitionRegistry();
+    private final RemoteLogs logs;
+    private final RemoteReads reads;
+    private final LeaderOffsets offsets;
+    private final PartitionReader reader;
+    private ReplicaHost host;
+    private ClusterImage image = ClusterImage.empty();
+    private CleanupConfig cleanup =
+            new CleanupConfig(true, false, new RetentionConfig(-1, -1), CompactionConfig.DEFAULTS);
+    private boolean hasWork;
+    private long nowMs;
+
+    public TieredBroker(String... settings) {
+        this(Long.MAX_VALUE, settings);
+    }
+
+    /** Segments and objects have about ten records, and a page lists three objects. */
+    public TieredBroker(long uploadBytesPerSecond, String... settings) {
+        StoreCalls calls = new ThreadedStoreCalls(
+                store,
+                call -> (isStalling ? (Executor) stalled::add : loop).execute(call),
+                new ThreadedStoreCalls.Counts());
+        logs = new RemoteLogs(
+                new RemoteContext(
+                        () -> SELF, () -> image, this::propose, registry, calls, loop, loop, new Random(1)::nextLong),
+                new RemoteLogs.Settings(
+                        new RemoteLimits(1024, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
+                id -> Interceptor.none());
+        reads = new RemoteReads(calls, 4 << 20, loop);
+        Leaderships leaderships =
+                id -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
+        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        offsets = new LeaderOffsets(registry, leaderships, barrier, loop, reads.times());
+        reader = new PartitionReader(registry, leaderships, new ReadJudge(leaderships, barrier), offsets, reads);
+        openDisk();
+        apply(List.of(
+                new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
+                new MetadataRecord.BrokerRecord(
+                        SELF.id(),
+                        SELF.epoch(),
+                        new UUID(1, 1),
+                        new BrokerAddress("localhost", 1, ""),
+                        new BrokerDirectories(List.of(), List.of(), List.of()),
+                        false,
+                        false,
+                        SELF.epoch()),
+                new MetadataRecord.TopicRecord(ORDERS.topic(), "orders", 1, FlushMode.COMMIT, parse(settings), false),
+                ledIn(0)));
+        logs.start();
+        settle();
+    }
+
+    private void hasWork(boolean has) {
+        hasWork = has;
+    }
+
+    private void openDisk() {
+        FaultyFileStore disk = new FaultyFileStore();
+        disk.clock(this::wallMs);
+        ThreadSource threads = new ThreadSource() {
+            @Override
+            public EventLoop loop(String name, Clock clock) {
+                return loop;
+            }
+
+            @Override
+            public Executor workers(String name, int count) {
+                return loop;
+            }
+        };
+        Consumer<Throwable> fails = failure -> {
+            throw new AssertionError(failure);
+        };
+        try {
+            host = new ReplicaHost(
+                    LogDirectory.open(disk, "boot"),
+                    BareHost.setup(threads.loops("partition", 1, this), loop),
+                    registry,
+                    new Ports(
+                            new ReplicationServer(() -> "cluster", registry),
+                            new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
+                            UnansweredProposals.noneFails(),
+                            loop,
+                            new CollectedFailures(fails),
+                            new DiskRoom(),
+                            BrokerMetrics.NONE));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        await(host.recover(LogConfig.DEFAULTS));
+    }
+
+    // ---- time
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long wallMs() {
+        return BEGIN_MS + nowMs;
+    }
+
+    public void settle() {
+        do {
+            hasWork(false);
+        } while (loop.runBatch() == 0 || hasWork);
+    }
+
+    public void pass(long ms) {
+        for (long endMs = nowMs + ms; nowMs < endMs; nowMs += 250) {
+            settle();
+        }
+        settle();
+    }
+
+    public <T> T await(CompletableFuture<T> answer) {
+        settle();
+        for (int step = 0; step < 200 && !answer.isDone(); step++) {
+            pass(250);
+        }
+        assertThat(answer).isDone();
+        return answer.join();
+    }
+
+    // ---- metadata
+
+    public ClusterImage image() {
+        return image;
+    }
+
+    public RemoteLogRecord pointer() {
+        return image.remote().log(ORDERS);
+    }
+
+    private int leaderEpoch() {
+        return image.partition(ORDERS).map(PartitionImage::leaderEpoch).orElse(-1);
+    }
+
+    private CompletableFuture<CommandReply> propose(MetadataCommand command) {
+        CommandReply lost = CommandReply.refused(ErrorCode.REQUEST_TIMED_OUT, "no answer");
+        CommandReply reply = dropsCommand.test(command) ? lost : submit(command);
+        return CompletableFuture.completedFuture(dropsReply.test(command) ? lost : reply);
+    }
+
+    public CommandReply submit(MetadataCommand command) {
+        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+        apply(decision.records());
+        return decision.reply();
+    }
+
+    public CommandReply alter(String... settings) {
+        return submit(new MetadataCommand.AlterTopic("orders", parse(settings), new TreeSet<>(), false));
+    }
+
+    private static SortedMap<String, String> parse(String... settings) {
+        SortedMap<String, String> parsed = new TreeMap<>();
+        for (String setting : settings) {
+            parsed.put(setting.substring(0, setting.indexOf('=')), setting.substring(setting.indexOf('=') + 1));
+        }
+        return parsed;
+    }
+
+    public void cleanUpBy(CleanupConfig config) {
+        cleanup = config;
+        apply(List.of());
+        settle();
+    }
+
+    /** Begins another leader epoch, whose uploader knows nothing of the one before. */
+    public void reelect() {
+        apply(List.of(ledIn(leaderEpoch() + 1)));
+        settle();
+    }
+
+    /** An empty replica becomes the leader. */
+    public void loseDisk() {
+        await(BareHost.beginStop(host, ORDERS));
+        registry.find(ORDERS).ifPresent(registry::remove);
+        openDisk();
+        reelect();
+    }
+
+    private static MetadataRecord ledIn(int epoch) {
+        return new MetadataRecord.PartitionRecord(
+                ORDERS,
+                List.of(new ReplicaAssignment(SELF.id(), DirectoryId.UNASSIGNED)),
+                List.of(SELF.id()),
+                List.of(),
+                List.of(),
+                SELF.id().value(),
+                epoch,
+                epoch,
+                -1,
+                Optional.empty());
+    }
+
+    private void apply(List<MetadataRecord> records) {
+        image = image.apply(image.index() + 1, records);
+        image.topic(ORDERS.topic()).ifPresent(topic -> {
+            ReplicaSpec spec = new ReplicaSpec(
+                    ORDERS,
+                    new TopicPartition("orders", 0),
+                    LogConfig.DEFAULTS.withSegmentBytes(1024).withCleanup(cleanup),
+                    ProduceRules.of(1 << 20),
+                    new PartitionConfiguration(
+                            SELF.id(),
+                            SELF.epoch(),
+                            Optional.of(SELF.id()),
+                            leaderEpoch(),
+                            leaderEpoch(),
+                            List.of(new PartitionConfiguration.Member(SELF.id(), SELF.epoch(), true, false, true)),
+                            1,
+                            FlushMode.COMMIT,
+                            -1),
+                    ReplicaSpec.Joining.NONE,
+                    false,
+                    RemoteSpec.of(TierConfig.of(topic.configs()), pointer()));
+            registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
+        });
+    }
+
+    // ---- clients
+
+    public PartitionRuntime replica() {
+        return registry.find(ORDERS).orElseThrow();
+    }
+
+    public PartitionLog log() {
+        return replica().log();
+    }
+
+    public RemoteLogs uploads() {
+        return logs;
+    }
+
+    public static ByteBuffer batch(BatchOptions options, long timestampMs, String key) {
+        BatchBuilder builder = new BatchBuilder(1024);
+        builder.append(timestampMs, key.getBytes(StandardCharsets.UTF_8), new byte[30]);
+        return ByteBuffer.wrap(builder.build(options));
+    }
+
+    /** Writes records of about 100 bytes. The timestamp of each is {@link #BEGIN_MS} plus its offset. */
+    public void write(int count) {
+        for (int i = 0; i < count; i++) {
+            long offset = log().logEndOffset();
+            assertThat(write(batch(BatchOptions.plain(Compression.NONE), BEGIN_MS + offset, "k" + offset % 3)))
+                    .isInstanceOf(ProduceOutcome.Acknowledged.class);
+        }
+    }
+
+    public ProduceOutcome write(ByteBuffer batch) {
+        CompletableFuture<ProduceOutcome> done = new CompletableFuture<>();
+        assertThat(replica()
+                        .produce(new ProduceWork(
+                                batch,
+                                BatchHeader.read(batch, 0),
+                                RequiredAcks.ALL,
+                                0,
+                                20_000,
+                                -1,
+                                (outcome, timeMs) -> done.complete(outcome),
+                                () -> {})))
+                .isTrue();
+        return await(done);
+    }
+
+    public ReplicaEffect.CompleteDeletion deleteRecords(long beforeOffset) {
+        CompletableFuture<ReplicaEffect.CompleteDeletion> done = new CompletableFuture<>();
+        assertThat(replica().deleteRecords(beforeOffset, 10_000, done::complete))
+                .isTrue();
+        return await(done);
+    }
+
+    public OffsetFinding ask(OffsetQuestion.Position position) {
+        return await(offsets.find(new OffsetQuestion(ORDERS, -1, position)));
+    }
+
+    public long offset(OffsetQuestion.Position position) {
+        return ((OffsetFinding.Found) ask(position)).offset();
+    }
+
+    public ReadCursor open(ReadStart start) {
+        ReadCursor cursor = reader.open(ORDERS, start, loop, () -> {});
+        settle();
+        return cursor;
+    }
+
+    public ReadCursor open(long offset) {
+        return open(new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED));
+    }
+
+    /** The offsets of the records that a cursor yields until it has to wait, without aborted ones and markers. */
+    public List<Long> drain(ReadCursor cursor) {
+        List<Long> read = new ArrayList<>();
+        while (cursor.look()) {
+            ReadCursor.Batches batches =
+                    cursor.read(300, Integer.MAX_VALUE, ReadBuffers.onHeap().loan());
+            for (ByteBuffer slice : batches.aborted().emptiedIn(batches.slices())) {
+                for (BatchReader each = BatchReader.over(slice); each.advance(); ) {
+                    if (each.batch().recordCount() > 0 && !each.batch().header().isControl()) {
+                        read.add(each.batch().baseOffset());
+                    }
+                }
+            }
+            settle();
+        }
+        return read;
+    }
+
+    public List<Long> readFrom(long offset) {
+        return drain(open(offset));
+    }
+
+    public static List<Long> range(long from, long end) {
+        return LongStream.range(from, end).boxed().toList();
+    }
+
+    // ---- the bucket
+
+    public long gets() {
+        return store.calls.stream().filter(call -> call.startsWith("get ")).count();
+    }
+
+    private Downloads downloads() {
+        return new Downloads(new ThreadedStoreCalls(store, Runnable::run, new ThreadedStoreCalls.Counts()));
+    }
+
+    public Manifest manifest() {
+        return downloads().manifest(pointer().manifestKey()).join();
+    }
+
+    public List<RemoteObject> objects() {
+        return downloads().objects(manifest().entries()).join();
+    }
+
+    /** Lets a sweep pass, and requires that the bucket has exactly what the manifest names, without a gap. */
+    public void assertSwept() {
+        pass(90_000);
+        Set<String> named = new TreeSet<>(Set.of(pointer().manifestKey()));
+        manifest().entries().forEach(entry -> named.add(entry.key()));
+        List<RemoteObject> objects = objects();
+        objects.forEach(object -> named.add(object.key()));
+        assertThat(store.objects.keySet()).containsExactlyElementsOf(named);
+        for (int i = 1; i < objects.size(); i++) {
+            assertThat(objects.get(i).baseOffset()).isEqualTo(objects.get(i - 1).nextOffset());
+        }
+    }
+}
