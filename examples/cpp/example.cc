@@ -44,8 +44,8 @@ grpc::Status Consume(LogService::Stub& stub, const std::string& topic, const std
       end->set_offset(record.offset() + 1);
     }
     if (answer.records_size() > 0) stream->Write(request);
-    request.set_credit_bytes(answer.ByteSizeLong());
-    stream->Write(request);
+    request.set_credit_bytes(answer.credit_used());
+    if (answer.credit_used() > 0) stream->Write(request);
     *request.mutable_release()->mutable_partitions() = answer.revoked();
     stream->Write(request);
     if ((committed += answer.committed_size()) >= kCount) stream->WritesDone();  // Leaves the group.

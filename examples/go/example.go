@@ -10,7 +10,6 @@ import (
 	pb "lograft/v1"
 
 	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 )
 
 const count, creditBytes = 20, 1 << 20
@@ -50,8 +49,9 @@ func main() {
 			commit := &pb.SubscribeRequest_Commit{Positions: []*pb.SubscribeRequest_Position{end}}
 			check(in.Send(&pb.SubscribeRequest{Message: &pb.SubscribeRequest_Commit_{Commit: commit}}))
 		}
-		credit := int64(proto.Size(answer))
-		check(in.Send(&pb.SubscribeRequest{Message: &pb.SubscribeRequest_CreditBytes{CreditBytes: credit}}))
+		if credit := answer.CreditUsed; credit > 0 {
+			check(in.Send(&pb.SubscribeRequest{Message: &pb.SubscribeRequest_CreditBytes{CreditBytes: credit}}))
+		}
 		release := &pb.SubscribeRequest_Release{Partitions: answer.Revoked}
 		check(in.Send(&pb.SubscribeRequest{Message: &pb.SubscribeRequest_Release_{Release: release}}))
 		committed += len(answer.Committed)

@@ -12,7 +12,7 @@ const protos = fileURLToPath(new URL("../../proto/src/main/proto", import.meta.u
 const definition = protoLoader.loadSync("lograft/v1/log_service.proto", {
   includeDirs: [protos], longs: Number, enums: String,
 });
-const { LogService } = grpc.loadPackageDefinition(definition).lograft.v1;
+const { LogService } = /** @type {any} */ (grpc.loadPackageDefinition(definition)).lograft.v1;
 
 function publish(client, topic) {
   return new Promise((resolve, reject) => {
@@ -34,13 +34,13 @@ function consume(client, topic, group) {
   return new Promise((resolve, reject) => {
     const call = client.Subscribe();
     let read = 0;
-    call.on("data", ({ records = [], revoked = [] }) => {
+    call.on("data", ({ records = [], revoked = [], creditUsed = 0 }) => {
       if (read >= COUNT) return;
       for (const { partition, offset, key, value } of records) {
         console.log(`consumed ${partition}@${offset} ${key}: ${value}`);
         call.write({ commit: { positions: [{ topic, partition, offset: offset + 1 }] } });
-        call.write({ creditBytes: key.length + value.length + 50 });
       }
+      if (creditUsed > 0) call.write({ creditBytes: creditUsed });
       if (revoked.length > 0) call.write({ release: { partitions: revoked } });
       read += records.length;
       // Ends the stream, and so leaves the group, once the commits are answered.

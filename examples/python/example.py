@@ -26,7 +26,7 @@ def publish(stub, topic):
 
 
 def consume(stub, topic, group):
-    requests = queue.SimpleQueue()
+    requests: "queue.SimpleQueue[log.SubscribeRequest | None]" = queue.SimpleQueue()
     send = lambda **message: requests.put(log.SubscribeRequest(**message))
     send(start=log.SubscribeRequest.Start(topics=[topic], group=group, credit_bytes=CREDIT_BYTES))
     read = 0
@@ -40,7 +40,7 @@ def consume(stub, topic, group):
                 for partition, end in ends.items()
             ]
             send(commit=log.SubscribeRequest.Commit(positions=positions))
-            send(credit_bytes=answer.ByteSize())
+            send(credit_bytes=answer.credit_used)
             read += len(answer.records)
         if answer.revoked:
             send(release=log.SubscribeRequest.Release(partitions=answer.revoked))

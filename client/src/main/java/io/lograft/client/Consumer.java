@@ -98,6 +98,9 @@ public final class Consumer implements AutoCloseable {
         this.group = groupId == null
                 ? null
                 : new GroupParticipant(session, assigned, this::signalStep, groupId, options, requestTimeoutMs);
+        if (group != null) {
+            group.reportCreditBy(memory::isOutOfCredit);
+        }
         this.groupName = groupId == null ? "" : groupId;
         this.manual = new ManualAssignment(session, questions, assigned, group);
         this.feed = new RecordFeed(runtime, options, assigned.byName(), group, new HeldBatches(memory));

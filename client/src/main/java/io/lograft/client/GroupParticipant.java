@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import java.util.function.BooleanSupplier;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
@@ -91,6 +92,10 @@ final class GroupParticipant {
                 (int) options.rebalanceTimeout().toMillis(),
                 options.maxPollInterval().toMillis());
         this.runtime = new GroupRuntime(session, settings, onStep);
+    }
+
+    void reportCreditBy(BooleanSupplier isOutOfCredit) {
+        runtime.reportCreditBy(isOutOfCredit);
     }
 
     boolean isSubscribed() {

@@ -31,4 +31,9 @@ public interface ReadMemory {
 
     /** The most that is ever granted. A poll fails with RECORD_TOO_LARGE at a batch that needs more. */
     long bytesMax();
+
+    /** True while the client for whom the consumer reads takes no more records. Descriptions of the group show it. */
+    default boolean isOutOfCredit() {
+        return false;
+    }
 }

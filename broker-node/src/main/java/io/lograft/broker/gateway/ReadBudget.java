@@ -29,6 +29,7 @@ public final class ReadBudget {
         private final Tenant tenant;
         private final Pool.Lease lease;
         private volatile String refusal;
+        private volatile boolean isOutOfCredit;
         // These three belong to the consumer's thread.
         private long refusalsSeen = refusalCount.get();
         private boolean isKeeping;
@@ -37,6 +38,15 @@ public final class ReadBudget {
         private Reading(Tenant tenant) {
             this.tenant = tenant;
             this.lease = budgets.reading().lease(tenant);
+        }
+
+        void reportCredit(long bytes) {
+            isOutOfCredit = bytes <= 0;
+        }
+
+        @Override
+        public boolean isOutOfCredit() {
+            return isOutOfCredit;
         }
 
         @Override

@@ -46,6 +46,9 @@ interface RecordReader extends AutoCloseable {
     /** Goes on with these. */
     void resume(Collection<TopicPartition> partitions);
 
+    /** Tells the group how much credit the client has left, so that operators see why a member reads nothing. */
+    default void reportCredit(long bytes) {}
+
     /** True if another reader has lacked memory since this was asked last. */
     boolean isMemoryWanted();
 

@@ -89,7 +89,7 @@ final class SdkReader implements RecordReader {
     public void begin(Partitions partitions) {
         if (start.getGroup().isEmpty()) {
             listener = partitions;
-            partitions.assigned(assign());
+            partitions.assigned(resolved(assign()));
         } else {
             checkPattern(start);
             consumer.subscribe(start.getTopicsList(), start.getTopicPattern(), listener(partitions));
@@ -116,6 +116,19 @@ final class SdkReader implements RecordReader {
         return offsets;
     }
 
+    private Map<TopicPartition, Long> resolved(Map<TopicPartition, Long> offsets) {
+        if (start.getResolvePositions()) {
+            try {
+                offsets.replaceAll(
+                        (partition, offset) -> offset == UNKNOWN_OFFSET ? consumer.position(partition) : offset);
+            } catch (LograftException e) {
+                // The partitions are read all the same, so the client has to hear of them.
+                LOG.debug("the start positions of {} are not all known: {}", offsets.keySet(), e.getMessage());
+            }
+        }
+        return offsets;
+    }
+
     /** Refuses a bad expression at once; the coordinator would do so only when the member joins. */
     static void checkPattern(SubscribeRequest.Start start) {
         try {
@@ -132,7 +145,7 @@ final class SdkReader implements RecordReader {
         return new RebalanceListener() {
             @Override
             public void onAssigned(Set<TopicPartition> came) {
-                partitions.assigned(committed(came));
+                partitions.assigned(resolved(committed(came)));
             }
 
             @Override
@@ -219,6 +232,11 @@ final class SdkReader implements RecordReader {
     public void resume(Collection<TopicPartition> partitions) {
         memory.stopKeeping();
         consumer.resume(partitions);
+    }
+
+    @Override
+    public void reportCredit(long bytes) {
+        memory.reportCredit(bytes);
     }
 
     @Override

@@ -71,6 +71,7 @@ final class SubscribeRun implements RecordReader.Partitions {
                 session.drain(this::onRequest);
                 commits.sendDone();
                 sendRecords();
+                reader.reportCredit(creditBytes);
                 pollOrWait();
             }
             session.drain(this::onRequest);
@@ -155,7 +156,7 @@ final class SubscribeRun implements RecordReader.Partitions {
                 size += next;
                 creditBytes -= next;
             }
-            session.send(response.build());
+            session.send(response.setCreditUsed(size).build());
             lastSentNs = System.nanoTime();
         }
     }

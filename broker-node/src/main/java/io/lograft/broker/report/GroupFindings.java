@@ -109,15 +109,18 @@ final class GroupFindings {
                 .collect(Collectors.groupingBy(partition -> partition.memberId().orElseThrow()));
         Map<String, GroupDescription.Member> members = now.members().stream()
                 .collect(Collectors.toMap(GroupDescription.Member::memberId, Function.identity()));
-        stuck.forEach((id, partitions) -> findings.add(new Finding(
+        stuck.forEach((id, partitions) -> {
+            boolean isOutOfCredit = members.containsKey(id) && members.get(id).isOutOfCredit();
+            findings.add(new Finding(
                 "is stuck in "
                         + Amount.some(partitions.stream()
                                 .map(GroupFindings::standstill)
                                 .toList()) + ": member " + id
                         + (members.containsKey(id) ? " at " + members.get(id).host() : "")
-                        + " committed nothing there in the " + passed.toSeconds() + " s of this check",
-                "check that consumer: it is busy with a record, or does not commit",
-                partitions.stream().map(Partition::topicPartition).toList())));
+                        + (isOutOfCredit ? " is out of credit, and" : "") + " committed nothing there in the " + passed.toSeconds() + " s of this check",
+                isOutOfCredit ? "its Subscribe stream gets no records until it gives back each response's credit_used;" + " if it does that, it is busy with a record" : "check that consumer: it is busy with a record, or does not commit",
+                partitions.stream().map(Partition::topicPartition).toList()));
+});
     }
 
     /** The partition with its committed offset, and the age of the record that waits there. */

@@ -80,6 +80,16 @@ final class SubscribeRunTest {
     }
 
     @Test
+    void aResponseSaysHowMuchCreditItTook() throws InterruptedException {
+        start(1, "");
+        reader.give(record(1, 100), record(2, 300));
+
+        assertThat(next().getCreditUsed()).isEqualTo(record(1, 100).getSerializedSize());
+        session.onNext(credit(record(1, 100).getSerializedSize()));
+        assertThat(next().getCreditUsed()).isEqualTo(record(2, 300).getSerializedSize());
+    }
+
+    @Test
     void creditNeverOverflows() throws InterruptedException {
         start(Long.MAX_VALUE, "");
         session.onNext(credit(Long.MAX_VALUE));

@@ -63,6 +63,7 @@ public record GroupDescription(
      * @param host where it connects from
      * @param joined empty where the coordinator does not know
      * @param partitions those that the member owns, in order
+     * @param isOutOfCredit the member is a stream of the simple API whose client has no credit left
      */
     public record Member(
             String memberId,
@@ -71,7 +72,13 @@ public record GroupDescription(
             String host,
             int epoch,
             Optional<Instant> joined,
-            List<TopicPartition> partitions) {}
+            List<TopicPartition> partitions,
+            boolean isOutOfCredit) {
+        /** A member that is not out of credit. */
+        public Member(String memberId, Optional<String> instanceId, String clientId, String host, int epoch, Optional<Instant> joined, List<TopicPartition> partitions) {
+            this(memberId, instanceId, clientId, host, epoch, joined, partitions, false);
+        }
+    }
 
     /**
      * How far the group got in a partition. A value that its leader did not tell in time is empty, too.

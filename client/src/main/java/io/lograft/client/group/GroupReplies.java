@@ -115,7 +115,7 @@ final class GroupReplies {
                 member.getClientHost(),
                 member.getMemberEpoch(),
                 time(member.getJoinedAtMs()),
-                owned);
+                owned, member.getOutOfCredit());
     }
 
     private static GroupDescription.Partition partition(

@@ -54,6 +54,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     private final GroupCoordination coordination;
     private final ClusterState state;
     private final ClusterFacts facts;
+    private final CreditReports credit = new CreditReports();
 
     /** Serves the groups that are coordinated here, and tells where others are. */
     public GroupServiceApi(
@@ -95,7 +96,11 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     @Override
     public void consumerHeartbeat(ConsumerHeartbeatRequest request, StreamObserver<ConsumerHeartbeatResponse> client) {
         String host = clientHost();
-        serve(client, () -> GroupRequests.of(request, host), (asked, reply) -> GroupResponses.heartbeat(reply));
+        serve(client, () -> {
+GroupRequest.ConsumerHeartbeat checked = GroupRequests.of(request, host);
+credit.note(request);
+return checked;
+}, (asked, reply) -> GroupResponses.heartbeat(reply));
     }
 
     @Override
@@ -207,7 +212,7 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
                 request.getGroupIdsList(),
                 GroupRequest.Describe::new,
                 groups ->
-                        DescribeGroupsResponse.newBuilder().addAllGroups(groups).build());
+                        DescribeGroupsResponse.newBuilder().addAllGroups(groups.stream().map(credit::addTo).toList()).build());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.lograft.client.transport.group;
 
+import java.util.function.BooleanSupplier;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
@@ -56,6 +57,7 @@ public final class GroupRuntime {
 
     private volatile boolean isStale;
     private volatile Failure trouble;
+    private volatile BooleanSupplier isOutOfCredit = () -> false;
 
     /** Joins nothing yet; {@code onStep} is called on the client loop when there is a new step. */
     public GroupRuntime(Session session, MemberSettings settings, Runnable onStep) {
@@ -72,6 +74,11 @@ public final class GroupRuntime {
             member.viewChanged(session.metadata().view());
         });
         session.metadata().start();
+    }
+
+    /** Each heartbeat asks this, on the client loop. */
+    public void reportCreditBy(BooleanSupplier source) {
+        isOutOfCredit = source;
     }
 
     /** The steps for the application, in this order. */
@@ -184,7 +191,7 @@ public final class GroupRuntime {
 
         @Override
         public void heartbeat(String memberId, MemberEffect.Send send, long timeoutMs, Consumer<MemberEvent> done) {
-            ConsumerHeartbeatRequest request = GroupWire.heartbeat(settings, memberId, send);
+            ConsumerHeartbeatRequest request = GroupWire.heartbeat(settings, memberId, send).toBuilder().setOutOfCredit(isOutOfCredit.getAsBoolean()).build();
             coordinator.call(GroupServiceGrpc.getConsumerHeartbeatMethod(), request, timeoutMs, reply -> {
                 MemberEvent event = reply.failure() == null
                         ? GroupWire.answered(send.number(), reply.answer())
