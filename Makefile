@@ -8,6 +8,7 @@
 #   make it-large         ten kills, a kill of all brokers and other faults within five million records, flat out (RECORDS=5000000)
 #   make dist             target/lograft-VERSION.tar.gz, which runs with a JDK 25 alone; make deb: a package for Debian, too
 #   make release          target/release: archive, Debian package, Helm chart, client packages, bill of materials, checksums
+#   make packages         the wheel for Python and the archive for Node.js, in target/packages
 #   make install          the SDK and the Testcontainers module into the local Maven repository, with sources and Javadoc
 #   make docker-image     lograft/broker:VERSION and :latest from jars built here, without a registry (BASE=an image with Java 25)
 #   make install-test     the package under systemd, and the image from a clone, in containers (packaging/install-test says more)
@@ -44,6 +45,11 @@ QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
 dist:
 	packaging/dist
+
+.PHONY: packages
+packages:
+	client/python/build
+	client/node/build
 
 deb:
 	packaging/dist deb

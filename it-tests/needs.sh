@@ -15,6 +15,8 @@ missing_packages() {
   type -P shellcheck > /dev/null || echo shellcheck
   examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
     || echo python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
+  type -P mypy > /dev/null || echo mypy
+  examples/python-with grpc pip setuptools wheel > /dev/null || echo python3-pip python3-setuptools python3-wheel
   examples/python-with confluent_kafka kafka > /dev/null || echo python3-confluent-kafka python3-kafka
   [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] && type -P go > /dev/null && type -P gcc > /dev/null \
     || echo golang-go gcc libc6-dev golang-github-shopify-sarama-dev

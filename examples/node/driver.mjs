@@ -14,13 +14,14 @@ const protos = fileURLToPath(new URL("../../proto/src/main/proto", import.meta.u
 const definition = protoLoader.loadSync("lograft/v1/log_service.proto", {
   includeDirs: [protos], longs: String, enums: String, bytes: String,
 });
-const { LogService } = grpc.loadPackageDefinition(definition).lograft.v1;
+const { LogService } = /** @type {any} */ (grpc.loadPackageDefinition(definition)).lograft.v1;
 const options = { "grpc.max_receive_message_length": 64 << 20, "grpc.max_send_message_length": 64 << 20 };
 const calls = new Map();
 
 const say = (...words) => process.stdout.write(words.join(" ") + "\n");
 const sayMessage = (id, message) => say("message", id, JSON.stringify(message));
 
+/** @param {string} id @param {Partial<grpc.StatusObject>} status */
 function sayStatus(id, { code = 0, details = "", metadata } = {}) {
   const [bytes] = metadata?.get("grpc-status-details-bin") ?? [];
   say("status", id, code, bytes ? bytes.toString("base64") : "-", details.replaceAll("\n", " "));

@@ -55,7 +55,7 @@ def read(call_id, answers):
 
 
 def open_stream(call_id, method, address):
-    requests = queue.SimpleQueue()
+    requests: "queue.SimpleQueue[log.SubscribeRequest | None]" = queue.SimpleQueue()
     answers = getattr(stub_at(address), method)(iter(requests.get, None), timeout=TIMEOUT_SECONDS)
     calls[call_id] = (method, requests, answers)
     threading.Thread(target=read, args=(call_id, answers), daemon=True).start()

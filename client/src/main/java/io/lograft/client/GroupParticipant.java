@@ -1,6 +1,5 @@
 package io.lograft.client;
 
-import java.util.function.BooleanSupplier;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
@@ -28,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;

@@ -112,15 +112,21 @@ final class GroupFindings {
         stuck.forEach((id, partitions) -> {
             boolean isOutOfCredit = members.containsKey(id) && members.get(id).isOutOfCredit();
             findings.add(new Finding(
-                "is stuck in "
-                        + Amount.some(partitions.stream()
-                                .map(GroupFindings::standstill)
-                                .toList()) + ": member " + id
-                        + (members.containsKey(id) ? " at " + members.get(id).host() : "")
-                        + (isOutOfCredit ? " is out of credit, and" : "") + " committed nothing there in the " + passed.toSeconds() + " s of this check",
-                isOutOfCredit ? "its Subscribe stream gets no records until it gives back each response's credit_used;" + " if it does that, it is busy with a record" : "check that consumer: it is busy with a record, or does not commit",
-                partitions.stream().map(Partition::topicPartition).toList()));
-});
+                    "is stuck in "
+                            + Amount.some(partitions.stream()
+                                    .map(GroupFindings::standstill)
+                                    .toList()) + ": member " + id
+                            + (members.containsKey(id)
+                                    ? " at " + members.get(id).host()
+                                    : "")
+                            + (isOutOfCredit ? " is out of credit, and" : "") + " committed nothing there in the "
+                            + passed.toSeconds() + " s of this check",
+                    isOutOfCredit
+                            ? "its Subscribe stream gets no records until it gives back each response's credit_used;"
+                                    + " if it does that, it is busy with a record"
+                            : "check that consumer: it is busy with a record, or does not commit",
+                    partitions.stream().map(Partition::topicPartition).toList()));
+        });
     }
 
     /** The partition with its committed offset, and the age of the record that waits there. */

@@ -68,8 +68,19 @@ class GroupFindingsTest {
     void aMemberThatIsOutOfCreditIsNamed() {
         GroupDescription.Member member = new GroupDescription.Member(
                 "m-1", Optional.empty(), "subscribe", "10.0.0.7", 3, Optional.empty(), List.of(ORDERS), true);
-        GroupDescription stuck = new GroupDescription("billing", "Stable", "consumer", "range", 3, new GroupDescription.Coordinator(1, "host-1:7400"), List.of(member), List.of(read(40, true)));
-        assertThat(explained(stuck, stuck, 0)).singleElement().asString().contains("member m-1 at 10.0.0.7 is out of credit");
+        GroupDescription stuck = new GroupDescription(
+                "billing",
+                "Stable",
+                "consumer",
+                "range",
+                3,
+                new GroupDescription.Coordinator(1, "host-1:7400"),
+                List.of(member),
+                List.of(read(40, true)));
+        assertThat(explained(stuck, stuck, 0))
+                .singleElement()
+                .asString()
+                .contains("member m-1 at 10.0.0.7 is out of credit");
     }
 
     @Test

@@ -75,7 +75,14 @@ public record GroupDescription(
             List<TopicPartition> partitions,
             boolean isOutOfCredit) {
         /** A member that is not out of credit. */
-        public Member(String memberId, Optional<String> instanceId, String clientId, String host, int epoch, Optional<Instant> joined, List<TopicPartition> partitions) {
+        public Member(
+                String memberId,
+                Optional<String> instanceId,
+                String clientId,
+                String host,
+                int epoch,
+                Optional<Instant> joined,
+                List<TopicPartition> partitions) {
             this(memberId, instanceId, clientId, host, epoch, joined, partitions, false);
         }
     }

@@ -115,7 +115,8 @@ final class GroupReplies {
                 member.getClientHost(),
                 member.getMemberEpoch(),
                 time(member.getJoinedAtMs()),
-                owned, member.getOutOfCredit());
+                owned,
+                member.getOutOfCredit());
     }
 
     private static GroupDescription.Partition partition(

@@ -30,7 +30,8 @@ final class CreditReports {
 
     synchronized GroupDescription addTo(GroupDescription group) {
         GroupDescription.Builder told = group.toBuilder();
-        told.getMembersBuilderList().forEach(member -> member.setOutOfCredit(outOfCredit.contains(member.getMemberId())));
+        told.getMembersBuilderList()
+                .forEach(member -> member.setOutOfCredit(outOfCredit.contains(member.getMemberId())));
         return told.build();
     }
 }

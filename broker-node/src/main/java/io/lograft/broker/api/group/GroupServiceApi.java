@@ -96,11 +96,14 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
     @Override
     public void consumerHeartbeat(ConsumerHeartbeatRequest request, StreamObserver<ConsumerHeartbeatResponse> client) {
         String host = clientHost();
-        serve(client, () -> {
-GroupRequest.ConsumerHeartbeat checked = GroupRequests.of(request, host);
-credit.note(request);
-return checked;
-}, (asked, reply) -> GroupResponses.heartbeat(reply));
+        serve(
+                client,
+                () -> {
+                    GroupRequest.ConsumerHeartbeat checked = GroupRequests.of(request, host);
+                    credit.note(request);
+                    return checked;
+                },
+                (asked, reply) -> GroupResponses.heartbeat(reply));
     }
 
     @Override
@@ -211,8 +214,9 @@ return checked;
                 client,
                 request.getGroupIdsList(),
                 GroupRequest.Describe::new,
-                groups ->
-                        DescribeGroupsResponse.newBuilder().addAllGroups(groups.stream().map(credit::addTo).toList()).build());
+                groups -> DescribeGroupsResponse.newBuilder()
+                        .addAllGroups(groups.stream().map(credit::addTo).toList())
+                        .build());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.lograft.client.transport.group;
 
-import java.util.function.BooleanSupplier;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -191,7 +191,9 @@ public final class GroupRuntime {
 
         @Override
         public void heartbeat(String memberId, MemberEffect.Send send, long timeoutMs, Consumer<MemberEvent> done) {
-            ConsumerHeartbeatRequest request = GroupWire.heartbeat(settings, memberId, send).toBuilder().setOutOfCredit(isOutOfCredit.getAsBoolean()).build();
+            ConsumerHeartbeatRequest request = GroupWire.heartbeat(settings, memberId, send).toBuilder()
+                    .setOutOfCredit(isOutOfCredit.getAsBoolean())
+                    .build();
             coordinator.call(GroupServiceGrpc.getConsumerHeartbeatMethod(), request, timeoutMs, reply -> {
                 MemberEvent event = reply.failure() == null
                         ? GroupWire.answered(send.number(), reply.answer())

@@ -1,0 +1,7 @@
+/** A client for Lograft, a replicated commit log. Start with {@link connect}. */
+
+export { Cluster, type ConnectOptions, connect } from "./cluster";
+export { LograftError } from "./errors";
+export type { Data, LogRecord, Message, Position, Published } from "./records";
+export type { Security } from "./security";
+export { type SubscribeOptions, Subscription } from "./subscription";

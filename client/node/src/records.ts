@@ -1,0 +1,87 @@
+// What applications write and read.
+
+import type { LogRecord__Output } from "./generated/lograft/v1/LogRecord";
+import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
+
+/** Text is written as UTF-8. */
+export type Data = Uint8Array | string | null;
+
+/** A record to write. */
+export interface Message {
+  topic: string;
+  /** Null is a tombstone. */
+  value: Data;
+  key?: Data;
+  headers?: Readonly<Record<string, Data>> | ReadonlyArray<readonly [string, Data]>;
+  /** By default the key chooses the partition, as in Kafka's Java client. */
+  partition?: number;
+  /** By default the time at which the broker receives the record. */
+  timestampMs?: number;
+}
+
+export interface Position {
+  topic: string;
+  partition: number;
+  offset: number;
+}
+
+/** Where a record was written. */
+export interface Published {
+  topic: string;
+  partition: number;
+  /** Null if the record was resent, and the broker no longer knows the offset of the first attempt. */
+  offset: number | null;
+}
+
+/** A record that was read. */
+export interface LogRecord extends Position {
+  key: Buffer | null;
+  value: Buffer | null;
+  headers: Array<[string, Buffer | null]>;
+  timestampMs: number;
+}
+
+/** Copies the bytes, so that the caller may reuse its buffers while the record is retried. */
+export function toWire({ topic, value, key, headers = [], partition, timestampMs }: Message): PublishOneRequest {
+  if (typeof topic !== "string") throw new TypeError("a message needs a topic");
+  if (value === undefined) throw new TypeError("a message needs a value; null writes a tombstone");
+  if (![partition ?? 0, timestampMs ?? 0].every(Number.isSafeInteger) || Math.abs(partition ?? 0) >= 2 ** 31) {
+    throw new TypeError("partition and timestampMs are whole numbers");
+  }
+  const pairs: Array<readonly [string, Data]> = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
+  return {
+    topic,
+    partition,
+    record: {
+      key: bytes(key),
+      value: bytes(value),
+      headers: pairs.map(([name, data]) => ({ key: String(name), value: bytes(data) })),
+      timestampMs,
+    },
+  };
+}
+
+/** At least the encoded size. */
+export function sizeOf({ topic = "", record }: PublishOneRequest): number {
+  const headers = (record?.headers ?? []).map(({ key = "", value }) => Buffer.byteLength(key) + (value?.length ?? 0));
+  const parts = [Buffer.byteLength(topic), record?.key?.length ?? 0, record?.value?.length ?? 0, ...headers];
+  return parts.reduce((sum, size) => sum + size + 16, 0);
+}
+
+export function fromWire({ topic, partition, offset, key, value, headers, timestampMs }: LogRecord__Output): LogRecord {
+  return {
+    topic,
+    partition,
+    offset,
+    key: key ?? null,
+    value: value ?? null,
+    headers: headers.map((header) => [header.key, header.value ?? null]),
+    timestampMs,
+  };
+}
+
+function bytes(data: Data | undefined): Buffer | undefined {
+  if (data === null || data === undefined) return undefined;
+  if (typeof data === "string" || data instanceof Uint8Array) return Buffer.from(data);
+  throw new TypeError(`keys, values and headers are strings, bytes or null, not ${typeof data}; try JSON.stringify`);
+}

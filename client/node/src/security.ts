@@ -1,0 +1,58 @@
+// TLS and credentials.
+
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ChannelCredentials, credentials } from "@grpc/grpc-js";
+import { LograftError } from "./errors";
+
+/** TLS, and at most one way to sign in: a password, a token or a certificate. Certificates and keys are PEM. */
+export interface Security {
+  /** The authorities to trust. Default: those of Node.js. */
+  ca?: Buffer | string;
+  user?: string;
+  password?: string;
+  token?: string;
+  certificate?: Buffer | string;
+  key?: Buffer | string;
+}
+
+/** Reads a directory that `lograft security` wrote, as the option --security does. */
+export function readDirectory(directory: string): Security {
+  const has = (name: string) => existsSync(join(directory, name));
+  const read = (name: string) => (has(name) ? readFileSync(join(directory, name), "utf8") : undefined);
+  const line = (name: string) => read(name)?.replace(/^\uFEFF/, "").split(/\r?\n/)[0];
+  try {
+    const own = has("tls.crt") ? "tls" : "admin";
+    return {
+      ca: readFileSync(join(directory, "ca.crt")),
+      user: has("password") ? line("user") : undefined,
+      password: line("password"),
+      token: line("token"),
+      certificate: read(`${own}.crt`),
+      key: read(`${own}.key`),
+    };
+  } catch (error) {
+    throw new LograftError("INVALID_CONFIG", `${directory} is not a usable security directory: ${error}`);
+  }
+}
+
+export function tlsOf({ ca, key, certificate }: Security): ChannelCredentials {
+  const buffer = (pem?: Buffer | string) => (pem === undefined ? null : Buffer.from(pem));
+  try {
+    return credentials.createSsl(buffer(ca), buffer(key), buffer(certificate));
+  } catch (error) {
+    throw new LograftError("INVALID_CONFIG", `the certificates are unusable: ${error}`);
+  }
+}
+
+/** The value of the header that signs a call in. */
+export function authorization({ user, password, token }: Security): string | undefined {
+  if ((user === undefined) !== (password === undefined)) {
+    throw new LograftError("INVALID_CONFIG", "a user and a password are needed together");
+  }
+  if (token !== undefined) {
+    if (!/^[!-~]+$/.test(token)) throw new LograftError("INVALID_CONFIG", "the token is empty or not ASCII");
+    return `Bearer ${token}`;
+  }
+  return user === undefined ? undefined : `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
+}

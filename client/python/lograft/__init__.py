@@ -1,0 +1,15 @@
+"""A client for Lograft, a replicated commit log. Start with :func:`connect`.
+
+    with lograft.connect("localhost:7400") as cluster:
+        cluster.publish("orders", "two coffees", key="42")
+        for record in cluster.subscribe("orders", group="billing"):
+            print(record.offset, record.text)
+"""
+
+from ._cluster import Cluster, connect
+from ._errors import LograftError
+from ._records import Message, Published, Record
+from ._security import Security
+from ._subscription import Subscription
+
+__all__ = ["Cluster", "LograftError", "Message", "Published", "Record", "Security", "Subscription", "connect"]

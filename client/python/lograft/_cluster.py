@@ -1,0 +1,178 @@
+"""The entry to the package."""
+
+import contextlib
+import os
+import re
+import threading
+import time
+import weakref
+from collections.abc import Iterable, Mapping, Sequence
+from concurrent.futures import Future
+from typing import Literal
+
+from ._connection import Connection
+from ._errors import LograftError
+from ._publisher import Publisher
+from ._reading import to_positions
+from ._records import Data, Headers, Message, Published
+from ._security import Security
+from ._subscription import Subscription
+from ._transactions import add_messages, transact
+from .v1 import log_service_pb2 as log
+
+_ADDRESS = re.compile(r"(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}")
+_PROBE_TIMEOUT = 10.0
+_RESETS = {"earliest": "OFFSET_RESET_EARLIEST", "latest": "OFFSET_RESET_LATEST", "error": "OFFSET_RESET_ERROR"}
+
+
+def connect(
+    brokers: str | Sequence[str] | None = None,
+    *,
+    security: Security | str | os.PathLike[str] | None = None,
+    client_id: str = "python",
+    connect_timeout: float = 10.0,
+    publish_timeout: float = 120.0,
+) -> "Cluster":
+    """Connects and signs in. Raises LograftError if the credentials are wrong, or if no broker answers.
+
+    :param brokers: gRPC addresses, as a list or with commas. Default: LOGRAFT_BOOTSTRAP, or else localhost:7400.
+    :param security: a directory as for --security, or a :class:`Security`. Default: LOGRAFT_SECURITY, or else no TLS.
+    :param client_id: the name under which operators see this client, in ASCII.
+    :param connect_timeout: for how many seconds the brokers are tried again.
+    :param publish_timeout: for how many seconds a record is retried.
+    """
+    listed = (os.environ.get("LOGRAFT_BOOTSTRAP") or "localhost:7400") if brokers is None else brokers
+    addresses = [each.strip() for each in (listed.split(",") if isinstance(listed, str) else listed)]
+    if not addresses or not all(_ADDRESS.fullmatch(each) for each in addresses):
+        raise LograftError("INVALID_CONFIG", f"the brokers {listed!r} are not HOST:PORT,…")
+    if not (client_id.isascii() and client_id.isprintable()):
+        raise LograftError("INVALID_CONFIG", f"the client id {client_id!r} is not printable ASCII")
+    source = (os.environ.get("LOGRAFT_SECURITY") or None) if security is None else security
+
+    def current_security() -> Security | None:
+        return source if source is None or isinstance(source, Security) else Security.from_directory(source)
+
+    connection = Connection(addresses, current_security, client_id)
+    _find_broker(connection, connect_timeout)
+    return Cluster(connection, publish_timeout)
+
+
+def _find_broker(connection: Connection, timeout: float) -> None:
+    """Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL."""
+    deadline = time.monotonic() + timeout
+    while True:
+        failures = []
+        for _ in connection.addresses:
+            with contextlib.closing(connection.open()) as link:
+                try:
+                    list(link.stream("LogService/Publish", iter(()), log.PublishResponse, _PROBE_TIMEOUT))
+                    return
+                except LograftError as error:
+                    if not error.retriable:
+                        raise
+                    failures.append(error.message)
+                    connection.avoid(link)
+        if time.monotonic() >= deadline:
+            raise LograftError("UNAVAILABLE", "no broker answers at its gRPC port: " + "; ".join(failures))
+        time.sleep(0.5)
+
+
+class Cluster:
+    """A client of one cluster, made by :func:`connect`. Safe for use by several threads. Create it after a fork."""
+
+    def __init__(self, connection: Connection, publish_timeout: float) -> None:
+        self._connection = connection
+        self._publisher = Publisher(connection, publish_timeout)
+        self._lock = threading.Lock()
+        self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
+
+    def __enter__(self) -> "Cluster":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    def publish(
+        self,
+        topic: str,
+        value: Data,
+        *,
+        key: Data = None,
+        headers: Headers = (),
+        partition: int | None = None,
+        timestamp_ms: int | None = None,
+    ) -> "Future[Published]":
+        """Queues a record. Records keep their order in each partition, and retries write none twice.
+
+        Blocks while 10,000 records or 32 MiB are waiting. See :class:`Message` for the arguments.
+        """
+        return self._publisher.publish(Message(topic, value, key, headers, partition, timestamp_ms))
+
+    def flush(self) -> None:
+        """Waits for the queued records. Raises the first failure of a record since the last flush."""
+        self._publisher.flush()
+
+    def subscribe(
+        self,
+        *topics: str,
+        group: str | None = None,
+        pattern: str | None = None,
+        start: Literal["earliest", "latest", "error"] = "earliest",
+        positions: Mapping[tuple[str, int], int] | None = None,
+        uncommitted: bool = False,
+        buffer_bytes: int = 1 << 20,
+        release_timeout: float = 30.0,
+    ) -> Subscription:
+        """Returns the records of topics, to iterate over. Reading begins with the loop.
+
+        :param group: shares the partitions with the group's other members, and commits offsets.
+        :param pattern: with a group, also reads the topics whose whole name matches.
+        :param start: where to begin in a partition without a committed offset or a position.
+        :param positions: without a group, the first offset for each (topic, partition).
+        :param uncommitted: also reads the records of open and aborted transactions.
+        :param buffer_bytes: how much the broker may send ahead.
+        :param release_timeout: how many seconds a rebalance waits for the record that you are handling; up to 60.
+        """
+        if start not in _RESETS:
+            raise ValueError(f"start is earliest, latest or error, not {start!r}")
+        subscription = Subscription(
+            self._connection,
+            log.SubscribeRequest.Start(
+                topics=topics,
+                group=group,
+                topic_pattern=pattern,
+                offset_reset=_RESETS[start],
+                resolve_positions=start == "latest",
+                positions=to_positions(dict(positions or {})),
+                isolation="ISOLATION_LEVEL_UNCOMMITTED" if uncommitted else "ISOLATION_LEVEL_COMMITTED",
+                credit_bytes=buffer_bytes,
+                release_timeout_ms=int(release_timeout * 1000) if group else 0,
+            ),
+        )
+        with self._lock:
+            self._subscriptions.add(subscription)
+        return subscription
+
+    def transact(self, transactional_id: str, messages: Iterable[Message]) -> list[Published]:
+        """Writes all of the messages or none. Make one call at a time with each id.
+
+        The call is not retried. After the error OUTCOME_UNKNOWN the messages may be written; after any other they are not.
+        """
+        request = log.TransactRequest(transactional_id=transactional_id)
+        add_messages(request, messages)
+        _find_broker(self._connection, 0.0)
+        with contextlib.closing(self._connection.open()) as link:
+            try:
+                return transact(link, request)
+            except LograftError as error:
+                if error.code in ("UNAVAILABLE", "REQUEST_TIMED_OUT"):
+                    raise LograftError("OUTCOME_UNKNOWN", error.message) from None
+                raise
+
+    def close(self) -> None:
+        """Ends the subscriptions, and then does what :meth:`flush` does."""
+        with self._lock:
+            subscriptions = list(self._subscriptions)
+        for subscription in subscriptions:
+            subscription.close()
+        self._publisher.close()

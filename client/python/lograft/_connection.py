@@ -1,0 +1,118 @@
+"""Reaches one broker after another. It knows no particular call, so that each kind of stream can use it."""
+
+import logging
+import random
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeVar
+
+import grpc
+from google.protobuf.message import Message
+
+from ._errors import LograftError, of_call
+from ._security import Security, authorization
+
+LOG = logging.getLogger("lograft")
+Response = TypeVar("Response", bound=Message)
+
+_OPTIONS = [
+    ("grpc.primary_user_agent", "lograft-python"),
+    # Pings notice a broker whose machine is gone.
+    ("grpc.keepalive_time_ms", 5_000),
+    ("grpc.keepalive_timeout_ms", 10_000),
+    ("grpc.http2.ping_timeout_ms", 10_000),
+    ("grpc.http2.max_pings_without_data", 0),
+    ("grpc.max_receive_message_length", 128 << 20),
+    # A shared subchannel would keep the backoff of an earlier link.
+    ("grpc.use_local_subchannel_pool", 1),
+]
+
+
+class Link:
+    """A connection to one broker. Its methods raise LograftError. Closing it cancels its calls."""
+
+    def __init__(self, address: str, security: Security | None, client_id: str) -> None:
+        self.address = address
+        self._metadata = [("lograft-client-id", client_id)]
+        if security is None:
+            self._channel = grpc.insecure_channel(address, _OPTIONS)
+        else:
+            tls = grpc.ssl_channel_credentials(security.ca, security.key, security.certificate)
+            self._channel = grpc.secure_channel(address, tls, _OPTIONS)
+            self._metadata += authorization(security)
+
+    def call(self, method: str, request: Message, response: type[Response], timeout: float) -> Response:
+        """Makes a call such as "LogService/Transact"."""
+        unary = self._channel.unary_unary(f"/lograft.v1.{method}", _serialize, response.FromString)
+        try:
+            answer: Response = unary(request, timeout=timeout, metadata=self._metadata)
+        except grpc.RpcError as error:
+            raise of_call(error, self.address) from None
+        return answer
+
+    def stream(
+        self, method: str, requests: Iterator[Message], response: type[Response], timeout: float | None = None
+    ) -> Iterator[Response]:
+        """Opens a stream. A thread of gRPC takes the requests, so they must end when the stream is given up."""
+        duplex = self._channel.stream_stream(f"/lograft.v1.{method}", _serialize, response.FromString)
+        responses = duplex(requests, timeout=timeout, metadata=self._metadata)
+
+        def translated() -> Iterator[Response]:
+            try:
+                yield from responses
+            except grpc.RpcError as error:
+                raise of_call(error, self.address) from None
+
+        return translated()
+
+    def close(self) -> None:
+        self._channel.close()
+
+
+class Connection:
+    """The brokers of a cluster, and which of them to try next. Safe for use by several threads."""
+
+    def __init__(self, addresses: Sequence[str], security: Callable[[], Security | None], client_id: str) -> None:
+        self.addresses = addresses
+        self._security = security
+        self._client_id = client_id
+        self._lock = threading.Lock()
+        self._index = 0
+
+    def open(self) -> Link:
+        """A new link, with the credentials as they are now. The caller closes it."""
+        return Link(self.addresses[self._index], self._security(), self._client_id)
+
+    def avoid(self, link: Link) -> None:
+        """Moves on to the next broker, unless another stream has done so already."""
+        with self._lock:
+            if self.addresses[self._index] == link.address:
+                self._index = (self._index + 1) % len(self.addresses)
+
+
+class Retries:
+    """Decides whether a stream is opened again, and after which pause."""
+
+    def __init__(self) -> None:
+        self._failures = 0
+        self._has_worked = False
+
+    def succeeded(self) -> None:
+        self._failures = 0
+        self._has_worked = True
+
+    def allows(self, error: LograftError) -> bool:
+        # A broker ends a stream whose token has expired. The next stream reads the renewed one.
+        return error.retriable or (error.code == "UNAUTHENTICATED" and self._has_worked)
+
+    def pause(self, what: str, error: LograftError) -> float:
+        """Counts a failure, and returns the seconds to wait."""
+        # The first failure and every 30th are worth a warning.
+        LOG.log(logging.DEBUG if self._failures % 30 else logging.WARNING, "%s is retried: %s", what, error)
+        self._failures += 1
+        self._has_worked = False
+        return min(1.0, 0.025 * 2.0 ** min(self._failures, 6)) * random.uniform(0.5, 1.0)
+
+
+def _serialize(message: Message) -> bytes:
+    return bytes(message.SerializeToString())

@@ -1,0 +1,87 @@
+"""What applications write and read."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from .v1 import log_service_pb2 as log
+
+Data = bytes | bytearray | memoryview | str | None
+Headers = Mapping[str, Data] | Sequence[tuple[str, Data]]
+
+
+@dataclass(frozen=True)
+class Message:
+    """A record to write. Text is written as UTF-8. A value of None is a tombstone."""
+
+    topic: str
+    value: Data
+    key: Data = None
+    headers: Headers = ()
+    partition: int | None = None
+    """By default the key chooses the partition, as in Kafka's Java client."""
+    timestamp_ms: int | None = None
+    """By default the time at which the broker receives the record."""
+
+
+@dataclass(frozen=True)
+class Published:
+    """Where a record was written."""
+
+    topic: str
+    partition: int
+    offset: int | None
+    """None if the record was resent, and the broker no longer knows the offset of the first attempt."""
+
+
+@dataclass(frozen=True)
+class Record:
+    """A record that was read."""
+
+    topic: str
+    partition: int
+    offset: int
+    key: bytes | None
+    value: bytes | None
+    headers: tuple[tuple[str, bytes | None], ...]
+    timestamp_ms: int
+
+    @property
+    def text(self) -> str | None:
+        """The value as UTF-8 text."""
+        return None if self.value is None else self.value.decode()
+
+    def header(self, name: str) -> bytes | None:
+        """The value of the last header with this name."""
+        return dict(self.headers).get(name)
+
+
+def to_wire(message: Message) -> log.NewRecord:
+    headers = message.headers.items() if isinstance(message.headers, Mapping) else message.headers
+    return log.NewRecord(
+        key=_bytes(message.key),
+        value=_bytes(message.value),
+        headers=[log.Header(key=name, value=_bytes(value)) for name, value in headers],
+        timestamp_ms=message.timestamp_ms,
+    )
+
+
+def from_wire(record: log.LogRecord) -> Record:
+    return Record(
+        record.topic,
+        record.partition,
+        record.offset,
+        record.key if record.HasField("key") else None,
+        record.value if record.HasField("value") else None,
+        tuple((header.key, header.value if header.HasField("value") else None) for header in record.headers),
+        record.timestamp_ms,
+    )
+
+
+def _bytes(data: Data) -> bytes | None:
+    if data is None:
+        return None
+    if isinstance(data, str):
+        return data.encode()
+    if isinstance(data, (bytes, bytearray, memoryview)):
+        return bytes(data)
+    raise TypeError(f"keys, values and headers are bytes, str or None, not {type(data).__name__}; try json.dumps")

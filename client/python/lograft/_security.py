@@ -1,0 +1,62 @@
+"""TLS and credentials."""
+
+import base64
+import os
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ._errors import LograftError
+
+
+@dataclass(frozen=True)
+class Security:
+    """TLS, and at most one way to sign in: a password, a token or a certificate. Certificates and keys are PEM."""
+
+    ca: bytes | None = field(default=None, repr=False)
+    """The authorities to trust. None: gRPC's public authorities."""
+    user: str | None = None
+    password: str | None = field(default=None, repr=False)
+    token: str | None = field(default=None, repr=False)
+    certificate: bytes | None = field(default=None, repr=False)
+    key: bytes | None = field(default=None, repr=False)
+
+    def __post_init__(self) -> None:
+        if (self.user is None) != (self.password is None):
+            raise LograftError("INVALID_CONFIG", "a user and a password are needed together")
+        if (self.certificate is None) != (self.key is None):
+            raise LograftError("INVALID_CONFIG", "a certificate and its key are needed together")
+
+    @classmethod
+    def from_directory(cls, directory: str | os.PathLike[str]) -> "Security":
+        """Reads a directory that `lograft security` wrote, as the option --security does."""
+        files = Path(directory)
+
+        def read(name: str) -> bytes | None:
+            return (files / name).read_bytes() if (files / name).exists() else None
+
+        def line(name: str) -> str | None:
+            content = read(name)
+            return None if content is None else content.decode("utf-8-sig").split("\n")[0].removesuffix("\r")
+
+        try:
+            own = "tls" if (files / "tls.crt").exists() else "admin"
+            return cls(
+                ca=(files / "ca.crt").read_bytes(),
+                user=line("user") if (files / "password").exists() else None,
+                password=line("password"),
+                token=line("token"),
+                certificate=read(f"{own}.crt"),
+                key=read(f"{own}.key"),
+            )
+        except (OSError, UnicodeError) as error:
+            raise LograftError("INVALID_CONFIG", f"{files} is not a usable security directory: {error}") from error
+
+
+def authorization(security: Security) -> list[tuple[str, str]]:
+    """The metadata that signs a call in."""
+    if security.token is not None:
+        return [("authorization", f"Bearer {security.token}")]
+    if security.user is not None:
+        login = base64.b64encode(f"{security.user}:{security.password}".encode()).decode()
+        return [("authorization", f"Basic {login}")]
+    return []

@@ -1,0 +1,138 @@
+package io.lograft.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The packages for Python and Node.js, each installed from its built file into an empty folder. Both write and read, with
+ * TLS and a password, while their broker is killed. The programs in {@code src/test/packages} check what they read.
+ */
+@Tag("clients")
+@Tag("programs")
+class PackagesTest {
+    private static final Duration WAIT = Duration.ofMinutes(5);
+
+    @RegisterExtension
+    final ClusterProcesses brokers = new ClusterProcesses(3);
+
+    @TempDir
+    Path root;
+
+    private final List<Program> programs = new ArrayList<>();
+
+    /** A program, which talks with the test through empty files in its folder. */
+    private record Program(Path folder, Process process) {
+        void await(String signal) {
+            Eventually.holds(
+                    WAIT,
+                    () -> signal + " in " + folder + ": " + output(),
+                    () -> Files.exists(folder.resolve(signal)) || !process.isAlive());
+            assertThat(process.isAlive()).as(this::output).isTrue();
+        }
+
+        void tell(String signal) throws IOException {
+            Files.createFile(folder.resolve(signal));
+        }
+
+        String output() {
+            try {
+                return Files.readString(folder.resolve("output"));
+            } catch (IOException unreadable) {
+                return unreadable.toString();
+            }
+        }
+    }
+
+    @AfterEach
+    void endPrograms() {
+        programs.forEach(program -> program.process().destroyForcibly());
+    }
+
+    @Test
+    void writeAndReadThroughTheKillOfTheirBroker() throws Exception {
+        String interpreter = output("examples/python-with", "grpc", "google.protobuf", "pip");
+        Path pythonFolder = Files.createDirectory(root.resolve("python"));
+        Path nodeFolder = Files.createDirectory(root.resolve("node"));
+        String wheel = output("client/python/build", root.resolve("built").toString());
+        String archive = output("client/node/build", root.resolve("built").toString());
+        output(interpreter, "-m", "pip", "install", "--no-index", "--no-deps", "--target=" + pythonFolder, wheel);
+        output(
+                "npm",
+                "install",
+                "--prefix=" + nodeFolder,
+                "--prefer-offline",
+                "--ignore-scripts",
+                "--no-audit",
+                archive);
+        Operator operator = startCluster();
+
+        Program python = start(pythonFolder, interpreter, "through_a_kill.py");
+        start(nodeFolder, "node", "through-a-kill.mjs");
+        python.await("stalled");
+        operator.sees("group explain python-steps", "is out of credit");
+        python.tell("explained");
+        programs.forEach(program -> program.await("ready"));
+        // The packages use the first broker of the list while it answers.
+        brokers.kill(List.of(1));
+        for (Program program : programs) {
+            program.tell("killed");
+        }
+
+        for (Program program : programs) {
+            assertThat(program.process().waitFor(WAIT.toSeconds(), TimeUnit.SECONDS))
+                    .as(program::output)
+                    .isTrue();
+            assertThat(program.output()).contains("publishing is retried", "reading is retried", "passed");
+            assertThat(program.process().exitValue()).as(program::output).isZero();
+        }
+    }
+
+    private Operator startCluster() throws IOException {
+        Path security = root.resolve("security");
+        Operator operator = new Operator(brokers, security.toString());
+        operator.runs("security init");
+        brokers.start(
+                root,
+                "security.dir=" + security,
+                "offsets.topic.num.partitions=1",
+                "transaction.state.log.num.partitions=1");
+        operator.runs("security user add alice --generate --out " + root.resolve("alice"));
+        for (String language : List.of("python", "node")) {
+            operator.runs("security grant alice read,write topic:" + language + "* --group " + language
+                    + "* --transactional-id " + language + "*");
+            operator.runs("topic create " + language + "-in -p 3 -r 3");
+            operator.runs("topic create " + language + "-out -p 1 -r 3");
+            operator.runs("topic create " + language + "-odd -p 1 -r 3");
+        }
+        return operator;
+    }
+
+    private Program start(Path folder, String interpreter, String script) throws IOException {
+        Files.copy(Shell.ROOT.resolve("it-tests/src/test/packages").resolve(script), folder.resolve(script));
+        ProcessBuilder builder = new ProcessBuilder(interpreter, script)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("output").toFile());
+        builder.environment().put("LOGRAFT_BOOTSTRAP", brokers.bootstrap());
+        builder.environment().put("LOGRAFT_SECURITY", root.resolve("alice").toString());
+        Program program = new Program(folder, builder.start());
+        programs.add(program);
+        return program;
+    }
+
+    private static String output(String... command) throws IOException, InterruptedException {
+        return Shell.inRoot().run(WAIT, command).orFail().strip();
+    }
+}
