@@ -3,8 +3,8 @@ package io.lograft.broker.replica;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A leader's followers under the newest configuration, and how far they and the leader have come. Owned by: partition
@@ -75,10 +75,13 @@ final class Followers {
     /** The in-sync followers that serve consumers. This is asked in each turn, so an unchanged list is reused. */
     List<ReadReplica> serving() {
         if (!isServingCurrent()) {
-            serving = IntStream.range(0, followers.length)
-                    .filter(this::serves)
-                    .mapToObj(i -> new ReadReplica(followers[i].id(), followers[i].recordedLogStart()))
-                    .toList();
+            List<ReadReplica> current = new ArrayList<>();
+            for (int i = 0; i < followers.length; i++) {
+                if (serves(i)) {
+                    current.add(new ReadReplica(followers[i].id(), followers[i].recordedLogStart()));
+                }
+            }
+            serving = List.copyOf(current);
         }
         return serving;
     }
