@@ -39,7 +39,7 @@ final class AvroPayloads implements PayloadSchema {
     }
 
     @Override
-    public Rendering render(Envelope envelope, int jsonCharsMax) throws IOException {
+    public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
         int size = envelope.payload().remaining();
         CodedInputStream in = CodedInputStream.newInstance(envelope.payload().slice());
         LimitedText text = new LimitedText(jsonCharsMax);

@@ -19,7 +19,7 @@ final class JsonPayloads implements PayloadSchema {
     }
 
     @Override
-    public Rendering render(Envelope envelope, int jsonCharsMax) throws IOException {
+    public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
         LimitedText text = new LimitedText(jsonCharsMax);
         try {
             JsonReader in = new JsonReader(new StringReader(StandardCharsets.UTF_8

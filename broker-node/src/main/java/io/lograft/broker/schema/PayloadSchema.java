@@ -10,7 +10,7 @@ interface PayloadSchema {
     SchemaFormat format();
 
     /** Throws if the payload does not fit the schema to its last byte. */
-    Rendering render(Envelope envelope, int jsonCharsMax) throws IOException;
+    Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException;
 
     /** Refuses bytes that the schema does not account for. */
     static void requireEnd(int bytesLeft) throws DecodeException {

@@ -34,7 +34,7 @@ final class ProtobufPayloads implements PayloadSchema {
     }
 
     @Override
-    public Rendering render(Envelope envelope, int jsonCharsMax) throws IOException {
+    public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
         Message message = message(envelope);
         LimitedText text = new LimitedText(jsonCharsMax);
         try {
@@ -46,7 +46,7 @@ final class ProtobufPayloads implements PayloadSchema {
         return new Rendering(message.getDescriptorForType().getFullName(), text.toString());
     }
 
-    private Message message(Envelope envelope) throws IOException {
+    private Message message(SchemaEnvelope envelope) throws IOException {
         if (envelope.afterIdInHeader() != null) {
             return parse(type(stream(envelope.afterIdInHeader())), stream(envelope.payload()));
         }

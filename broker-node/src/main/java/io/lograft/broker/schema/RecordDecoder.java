@@ -54,11 +54,11 @@ public final class RecordDecoder {
 
     /** Decodes bytes, which may be null. Their position does not change. */
     public DecodedPart decode(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
-        Optional<Envelope> found = bytes == null ? Optional.empty() : Envelope.of(part, bytes, headers);
+        Optional<SchemaEnvelope> found = bytes == null ? Optional.empty() : SchemaEnvelope.of(part, bytes, headers);
         if (found.isEmpty()) {
             return PLAIN;
         }
-        Envelope envelope = found.get();
+        SchemaEnvelope envelope = found.get();
         String id = envelope.schemaId();
         int size = envelope.payload().remaining();
         if (size > payloadBytesMax) {
@@ -72,7 +72,7 @@ public final class RecordDecoder {
         }
     }
 
-    private DecodedPart render(PayloadSchema schema, Envelope envelope) {
+    private DecodedPart render(PayloadSchema schema, SchemaEnvelope envelope) {
         long charsMax = JSON_CHARS_FREE
                 + Math.min(
                         (long) envelope.payload().remaining() * JSON_CHARS_PER_BYTE,

@@ -45,7 +45,7 @@ final class SchemaCache {
     }
 
     /** Throws DecodeException if the schema is missing or unusable, and another IOException if the registry fails. */
-    PayloadSchema find(RecordPart part, Envelope envelope) throws IOException {
+    PayloadSchema find(RecordPart part, SchemaEnvelope envelope) throws IOException {
         Optional<PayloadSchema> known = cached(envelope.schemaId());
         if (known.isPresent()) {
             return known.get();
@@ -60,7 +60,7 @@ final class SchemaCache {
         }
     }
 
-    private PayloadSchema fetch(Envelope envelope, Map<String, DecodeException> failed) throws IOException {
+    private PayloadSchema fetch(SchemaEnvelope envelope, Map<String, DecodeException> failed) throws IOException {
         String id = envelope.schemaId();
         if (clockNs.getAsLong() - failedAtNs >= FAILURE_MEMORY.toNanos()) {
             failures.values().forEach(Map::clear);

@@ -50,7 +50,7 @@ final class SchemaLoader {
         this.startNs = clockNs.getAsLong();
     }
 
-    Loaded load(Envelope envelope) throws IOException {
+    Loaded load(SchemaEnvelope envelope) throws IOException {
         String title = "schema " + envelope.schemaId();
         Document document = fetch(envelope.resource() + "?" + AS_DESCRIPTOR, title);
         if (document.type().equals(SchemaFormat.JSON.name())) {

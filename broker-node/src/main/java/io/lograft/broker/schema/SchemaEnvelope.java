@@ -15,20 +15,20 @@ import java.util.UUID;
  * @param resource where the registry has the schema
  * @param afterIdInHeader the rest of the header; null if the id is a prefix
  */
-record Envelope(String schemaId, String resource, ByteBuffer afterIdInHeader, ByteBuffer payload) {
+record SchemaEnvelope(String schemaId, String resource, ByteBuffer afterIdInHeader, ByteBuffer payload) {
     private static final byte NUMBER = 0;
     private static final byte GUID = 1;
     private static final int GUID_BYTES = 16;
 
     /** Empty if the part names no schema. */
-    static Optional<Envelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
+    static Optional<SchemaEnvelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
         for (RecordHeader header : headers.reversed()) {
             if (header.key().equals(part.header()) && header.value() != null) {
                 ByteBuffer id = ByteBuffer.wrap(header.value());
                 if (id.remaining() > GUID_BYTES && id.get(0) == GUID) {
                     String guid = new UUID(id.getLong(1), id.getLong(1 + Long.BYTES)).toString();
-                    return Optional.of(
-                            new Envelope(guid, "/schemas/guids/" + guid, id.position(1 + GUID_BYTES), bytes.slice()));
+                    return Optional.of(new SchemaEnvelope(
+                            guid, "/schemas/guids/" + guid, id.position(1 + GUID_BYTES), bytes.slice()));
                 }
                 return numbered(id, id, bytes.slice());
             }
@@ -38,14 +38,14 @@ record Envelope(String schemaId, String resource, ByteBuffer afterIdInHeader, By
     }
 
     /** Moves {@code id} past the number. Registries count from 1, so a small big-endian long is no prefix. */
-    private static Optional<Envelope> numbered(ByteBuffer id, ByteBuffer afterIdInHeader, ByteBuffer payload) {
+    private static Optional<SchemaEnvelope> numbered(ByteBuffer id, ByteBuffer afterIdInHeader, ByteBuffer payload) {
         if (id.remaining() <= Integer.BYTES || id.get() != NUMBER) {
             return Optional.empty();
         }
         int number = id.getInt();
         return number <= 0
                 ? Optional.empty()
-                : Optional.of(
-                        new Envelope(Integer.toString(number), "/schemas/ids/" + number, afterIdInHeader, payload));
+                : Optional.of(new SchemaEnvelope(
+                        Integer.toString(number), "/schemas/ids/" + number, afterIdInHeader, payload));
     }
 }
