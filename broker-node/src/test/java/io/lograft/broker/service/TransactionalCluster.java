@@ -1,5 +1,15 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
@@ -76,6 +86,9 @@ final class TransactionalCluster implements Clock {
     /** Calls to these brokers are lost without a trace. */
     final Set<BrokerId> silent = new HashSet<>();
 
+    /** So are these requests. */
+    Predicate<Object> isLost = request -> false;
+
     int callCount;
 
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> this.hasWork = true);
@@ -94,7 +107,8 @@ final class TransactionalCluster implements Clock {
             GroupCoordinators groups,
             TransactionCoordinators coordinators,
             TransactionCoordination transactions,
-            ProduceIntake intake) {}
+            ProduceIntake intake,
+            QueueLeaders queues) {}
 
     TransactionalCluster() {
         for (int id = 1; id <= 3; id++) {
@@ -167,7 +181,23 @@ final class TransactionalCluster implements Clock {
                         registry,
                         () -> CompletableFuture.completedFuture(++lastProducerId),
                         metadata::image),
-                new ProduceIntake(new ProduceIntake.Environment(registry, none, loops), 0, () -> {}));
+                new ProduceIntake(new ProduceIntake.Environment(registry, none, loops), 0, () -> {}),
+ queues(self, registry));
+    }
+
+    private QueueLeaders queues(BrokerId self, PartitionRegistry registry) {
+        Leaderships facts = new ImageFacts(metadata::image);
+        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        LeaderOffsets offsets = new LeaderOffsets(registry, facts, barrier, loop);
+        return QueueLeaders.attach(
+                new QueueLeaders.Cluster(self, metadata::image, broker -> Optional.of(new Link(broker)), topic(InternalTopic.QUEUES)),
+                new QueueLeaders.Local(
+                        new ProduceIntake.Environment(registry, facts, loops),
+                        new PartitionReader(registry, facts, new ReadJudge(facts, barrier), offsets, ReadSource.LOCAL),
+                        offsets,
+                        loops,
+                        64 << 20),
+                new QueueSettings(setting -> Optional.empty()));
     }
 
     private static LogDirectory directory(FaultyFileStore disk) {
@@ -315,23 +345,22 @@ final class TransactionalCluster implements Clock {
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
             callCount++;
             return new DirectCall<>(
-                    (ServerMethodDefinition<Q, R>) member(to)
-                            .coordinators()
-                            .peerService()
-                            .bindService()
-                            .getMethod(method.getFullMethodName()),
-                    silent.contains(to));
+                    (ServerMethodDefinition<Q, R>) Stream.of(member(to).coordinators().peerService(), member(to).queues().peerService())
+                            .map(service -> service.bindService().getMethod(method.getFullMethodName()))
+                            .filter(Objects::nonNull).findFirst().orElseThrow(),
+                    request -> silent.contains(to) || isLost.test(request));
         }
     }
 
     private static final class DirectCall<Q, R> extends ClientCall<Q, R> {
         private final ServerMethodDefinition<Q, R> served;
-        private final boolean isLost;
+        private final Predicate<Object> loses;
+        private boolean isLost;
         private ServerCall.Listener<Q> server;
 
-        DirectCall(ServerMethodDefinition<Q, R> served, boolean isLost) {
+        DirectCall(ServerMethodDefinition<Q, R> served, Predicate<Object> loses) {
             this.served = served;
-            this.isLost = isLost;
+            this.loses = loses;
         }
 
         @Override
@@ -376,6 +405,7 @@ final class TransactionalCluster implements Clock {
 
         @Override
         public void sendMessage(Q message) {
+            isLost = loses.test(message);
             server.onMessage(message);
         }
 

@@ -1,0 +1,45 @@
+package io.lograft.broker.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class DeadLettersTest {
+    private final DrivenQueue queue = new DrivenQueue(DrivenQueue.policy(true, 1, 0, "dlq"));
+    private final LeaseHolder worker = DrivenQueue.kafka("worker");
+
+    @Test
+    void aLetterIsOfferedOnceItsSequenceIsStoredAndKeepsItAcrossFailovers() {
+        queue.log.append("a", "a", "b");
+        queue.take(worker, 1);
+        queue.core.settle(worker, List.of(new Settlement(0, 0, Settlement.Kind.REJECT, 0, "no such user")), queue.time());
+        assertThat(queue.core.nextDeadLetters(10)).isEmpty();
+        queue.write();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            DeadLetter letter = queue.core.nextDeadLetters(10).getFirst();
+            assertThat(List.of(letter.sequence(), letter.offset())).containsExactly(1L, 0L);
+            assertThat(letter.reason()).isEqualTo("no such user");
+            queue.core.deadLettersWritten(1);
+            queue.failOver();
+        }
+
+        assertThat(queue.drain(worker)).containsExactly(2L);
+        queue.core.deadLettersWritten(1);
+        assertThat(queue.drain(worker)).containsExactly(1L);
+        assertThat(queue.status().dead()).isEqualTo(1);
+    }
+
+    @Test
+    void aRedrivenRecordComesAgainWithNoAttemptCounted() {
+        queue.log.append("a", "b");
+        queue.settle(worker, Settlement.Kind.RETRY, queue.take(worker, 1));
+        queue.core.deadLettersWritten(1);
+
+        assertThat(queue.run(new QueueCommand.Redrive(List.of(0L, 0L, 1L, 7L))).changedCount()).isEqualTo(1);
+        queue.failOver();
+
+        assertThat(queue.lease(worker, 10)).containsExactly(new LeasedSpan(0, 1, 1));
+    }
+}

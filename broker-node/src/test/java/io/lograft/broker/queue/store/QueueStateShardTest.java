@@ -1,0 +1,176 @@
+package io.lograft.broker.queue.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.coordinator.ShardRecord;
+import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueueLoad;
+import io.lograft.proto.v1.QueuePage;
+import io.lograft.proto.v1.QueuePagesRead;
+import io.lograft.proto.v1.QueueReset;
+import io.lograft.proto.v1.QueueWrite;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class QueueStateShardTest {
+    private static final ByteString STATE = ByteString.copyFromUtf8("state");
+
+    private final List<ShardRecord> log = new ArrayList<>();
+    private final Turn turn = new Turn();
+    private boolean isTopicDeleted;
+    private QueueStateShard shard = new QueueStateShard((topic, index) -> isTopicDeleted);
+
+    private final class Turn implements ShardTurn<AskAboutQueueResponse> {
+        AskAboutQueueResponse answer;
+
+        @Override
+        public long nowMs() {
+            return 0;
+        }
+
+        @Override
+        public long wallMs() {
+            return 1;
+        }
+
+        @Override
+        public boolean isWallSound() {
+            return true;
+        }
+
+        @Override
+        public void append(List<ShardRecord> records) {
+            log.addAll(records);
+        }
+
+        @Override
+        public void appendWhole(List<ShardRecord> records) {
+            log.addAll(records);
+        }
+
+        @Override
+        public void reply(long requestId, AskAboutQueueResponse reply) {
+            answer = reply;
+        }
+
+        @Override
+        public void whenCommitted(Runnable action) {
+            action.run();
+        }
+    }
+
+    private AskAboutQueueResponse ask(AskAboutQueueRequest.Builder request) {
+        shard.handle(1, request.setQueue("q").setTopicId(ByteString.copyFrom(new byte[16])).build(), turn);
+        return turn.answer;
+    }
+
+    private AskAboutQueueResponse load(int epoch) {
+        return ask(AskAboutQueueRequest.newBuilder().setLoad(QueueLoad.newBuilder().setLeaderEpoch(epoch).setCreates(true)));
+    }
+
+    private AskAboutQueueResponse write(AskAboutQueueResponse loaded, long number, long page, ByteString content) {
+        return ask(AskAboutQueueRequest.newBuilder()
+                .setWrite(QueueWrite.newBuilder()
+                        .setFence(loaded.getHead().getFence())
+                        .setNumber(number)
+                        .setState(STATE)
+                        .addPages(QueuePage.newBuilder().setNumber(page).setContent(content))));
+    }
+
+    private void reset(int epoch, ByteString state) {
+        ask(AskAboutQueueRequest.newBuilder().setReset(QueueReset.newBuilder().setLeaderEpoch(epoch).setState(state)));
+    }
+
+    private void failOver() throws IOException {
+        shard = new QueueStateShard((topic, index) -> isTopicDeleted);
+        for (ShardRecord record : log) {
+            shard.replay(record);
+        }
+        shard.loaded(turn);
+    }
+
+    private long liveKeyCount() {
+        Map<ByteString, Boolean> isLive = new HashMap<>();
+        log.forEach(record -> isLive.put(record.key(), record.value().isPresent()));
+        return isLive.values().stream().filter(live -> live).count();
+    }
+
+    @Test
+    void aDeposedLeaderNeitherWritesNorLoadsNorResets() throws IOException {
+        AskAboutQueueResponse deposed = load(1);
+        assertThat(load(2).getFormerLeaderEpoch()).isEqualTo(1);
+        failOver();
+        int size = log.size();
+
+        assertThat(write(deposed, 1, 0, STATE).hasFailure()).isTrue();
+        assertThat(load(1).hasFailure()).isTrue();
+        reset(1, STATE);
+        assertThat(log).hasSize(size);
+    }
+
+    @Test
+    void aWriteAfterAResetOrDeletionBringsNothingBack() {
+        for (ByteString state : List.of(STATE, ByteString.EMPTY)) {
+            AskAboutQueueResponse loaded = load(1);
+            write(loaded, 1, 0, STATE);
+            reset(1, state);
+
+            assertThat(write(loaded, 2, 1, STATE).hasFailure()).isTrue();
+            assertThat(liveKeyCount()).isEqualTo(state.isEmpty() ? 0 : 1);
+        }
+    }
+
+    @Test
+    void aLateCopyOfAWriteUndoesNoLaterOne() throws IOException {
+        AskAboutQueueResponse loaded = load(1);
+        write(loaded, 1, 0, STATE);
+        write(loaded, 2, 0, ByteString.EMPTY);
+        failOver();
+
+        assertThat(write(loaded, 1, 0, STATE).hasFailure()).isFalse();
+        assertThat(load(2).getPagesList()).isEmpty();
+    }
+
+    @Test
+    void pagesThatACrashDuringAResetLeavesAreIgnoredAndRemoved() throws IOException {
+        write(load(1), 1, 0, STATE);
+        reset(1, STATE);
+        log.removeLast();
+
+        failOver();
+
+        assertThat(load(1).getPagesList()).isEmpty();
+        assertThat(liveKeyCount()).isEqualTo(1);
+    }
+
+    @Test
+    void aLargeStateIsReadInParts() {
+        AskAboutQueueResponse loaded = load(1);
+        write(loaded, 1, 0, ByteString.copyFrom(new byte[1 << 20]));
+        write(loaded, 2, 5, STATE);
+
+        AskAboutQueueResponse first = load(2);
+        AskAboutQueueResponse rest = ask(AskAboutQueueRequest.newBuilder()
+                .setReadPages(QueuePagesRead.newBuilder().setFence(first.getHead().getFence()).setFromPage(1)));
+
+        assertThat(List.of(first.getHasMorePages(), rest.getHasMorePages())).containsExactly(true, false);
+        assertThat(rest.getPages(0).getNumber()).isEqualTo(5);
+    }
+
+    @Test
+    void theStateOfADeletedTopicIsRemoved() {
+        write(load(1), 1, 0, STATE);
+        isTopicDeleted = true;
+
+        shard.sweep(turn);
+
+        assertThat(liveKeyCount()).isZero();
+    }
+}
