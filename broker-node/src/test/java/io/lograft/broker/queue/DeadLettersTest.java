@@ -13,7 +13,8 @@ final class DeadLettersTest {
     void aLetterIsOfferedOnceItsSequenceIsStoredAndKeepsItAcrossFailovers() {
         queue.log.append("a", "a", "b");
         queue.take(worker, 1);
-        queue.core.settle(worker, List.of(new Settlement(0, 0, Settlement.Kind.REJECT, 0, "no such user")), queue.time());
+        queue.core.settle(
+                worker, List.of(new Settlement(0, 0, Settlement.Kind.REJECT, 0, "no such user")), queue.time());
         assertThat(queue.core.nextDeadLetters(10)).isEmpty();
         queue.write();
 
@@ -37,7 +38,8 @@ final class DeadLettersTest {
         queue.settle(worker, Settlement.Kind.RETRY, queue.take(worker, 1));
         queue.core.deadLettersWritten(1);
 
-        assertThat(queue.run(new QueueCommand.Redrive(List.of(0L, 0L, 1L, 7L))).changedCount()).isEqualTo(1);
+        assertThat(queue.run(new QueueCommand.Redrive(List.of(0L, 0L, 1L, 7L))).changedCount())
+                .isEqualTo(1);
         queue.failOver();
 
         assertThat(queue.lease(worker, 10)).containsExactly(new LeasedSpan(0, 1, 1));

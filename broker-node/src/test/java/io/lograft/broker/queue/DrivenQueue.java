@@ -90,13 +90,18 @@ final class DrivenQueue {
 
     List<Long> take(LeaseHolder worker, int recordsMax) {
         return lease(worker, recordsMax).stream()
-                .flatMap(span -> LongStream.rangeClosed(span.first(), span.last()).boxed())
+                .flatMap(span ->
+                        LongStream.rangeClosed(span.first(), span.last()).boxed())
                 .toList();
     }
 
     Settled settle(LeaseHolder worker, Settlement.Kind kind, List<Long> offsets) {
         Settled settled = core.settle(
-                worker, offsets.stream().map(offset -> new Settlement(offset, offset, kind)).toList(), time());
+                worker,
+                offsets.stream()
+                        .map(offset -> new Settlement(offset, offset, kind))
+                        .toList(),
+                time());
         storeIfOn();
         return settled;
     }

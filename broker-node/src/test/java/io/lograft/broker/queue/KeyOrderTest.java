@@ -40,13 +40,16 @@ final class KeyOrderTest {
         assertThat(queue.storedBytes()).isLessThan(1_000);
         queue.write();
         queue.failOver();
-        Holdup holdup = queue.run(new QueueCommand.Explain(Optional.empty())).holdups().getFirst();
+        Holdup holdup =
+                queue.run(new QueueCommand.Explain(Optional.empty())).holdups().getFirst();
         assertThat(holdup.key()).contains(key("stuck"));
         assertThat(holdup.cause()).isEqualTo(Holdup.Cause.WAITING);
         assertThat(holdup.behind()).isEqualTo(count - 1);
 
-        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("other")))).changedCount()).isZero();
-        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("stuck")))).changedCount()).isEqualTo(1);
+        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("other")))).changedCount())
+                .isZero();
+        assertThat(queue.run(new QueueCommand.Retry(Optional.of(key("stuck")))).changedCount())
+                .isEqualTo(1);
         assertThat(queue.drain(sdk).stream().mapToLong(offset -> offset).toArray())
                 .isEqualTo(LongStream.range(0, count).map(index -> 2 * index).toArray());
         assertThat(queue.pages).isEmpty();
@@ -103,7 +106,8 @@ final class KeyOrderTest {
 
     @Test
     void singleRecordsOfACompressedBatchComeInOrder() {
-        queue.log.appendCompressed(IntStream.range(0, 1_000).mapToObj(index -> "k" + index % 3).toArray(String[]::new));
+        queue.log.appendCompressed(
+                IntStream.range(0, 1_000).mapToObj(index -> "k" + index % 3).toArray(String[]::new));
         List<Long> got = new ArrayList<>();
 
         for (List<Long> next = queue.take(one, 1); !next.isEmpty(); next = queue.take(one, 1)) {
@@ -112,7 +116,10 @@ final class KeyOrderTest {
         }
 
         assertThat(got).hasSize(1_000);
-        got.stream().collect(Collectors.groupingBy(offset -> offset % 3)).values().forEach(ofKey -> assertThat(ofKey).isSorted());
+        got.stream()
+                .collect(Collectors.groupingBy(offset -> offset % 3))
+                .values()
+                .forEach(ofKey -> assertThat(ofKey).isSorted());
     }
 
     @Test
@@ -163,7 +170,9 @@ final class KeyOrderTest {
         queue.take(sdk, 2);
         queue.failOver();
 
-        assertThat(queue.core.reclaim(sdk, List.of(new OffsetSpan(0, 1), new OffsetSpan(9, 9)), queue.time()).lost())
+        assertThat(queue.core
+                        .reclaim(sdk, List.of(new OffsetSpan(0, 1), new OffsetSpan(9, 9)), queue.time())
+                        .lost())
                 .containsExactly(new OffsetSpan(9, 9));
         assertThat(queue.take(two, 10)).containsExactly(2L);
     }
@@ -182,7 +191,9 @@ final class KeyOrderTest {
                 new QueuePolicy(plain.rules(), plain.retries(), plain.leaseMs(), true, 2_000, openMax, ""));
         queue.isStoring = false;
         int keyCount = 1 + random.nextInt(12);
-        List<String> keys = IntStream.range(0, 6_000).mapToObj(index -> "k" + random.nextInt(1 + random.nextInt(keyCount))).toList();
+        List<String> keys = IntStream.range(0, 6_000)
+                .mapToObj(index -> "k" + random.nextInt(1 + random.nextInt(keyCount)))
+                .toList();
         Map<String, TreeSet<Long>> unconfirmed = new HashMap<>();
         Map<LeaseHolder, List<Long>> held = new LinkedHashMap<>();
         List<LeaseHolder> workers = List.of(DrivenQueue.sdk("a"), DrivenQueue.sdk("b"), DrivenQueue.kafka("c"));
@@ -197,10 +208,13 @@ final class KeyOrderTest {
                 List<String> more = keys.subList(end, Math.min(keys.size(), end + 1 + random.nextInt(300)));
                 queue.log.append(more.toArray(String[]::new));
                 LongStream.range(end, queue.log.endOffset)
-                        .forEach(offset -> unconfirmed.computeIfAbsent(keys.get((int) offset), key -> new TreeSet<>()).add(offset));
+                        .forEach(offset -> unconfirmed
+                                .computeIfAbsent(keys.get((int) offset), key -> new TreeSet<>())
+                                .add(offset));
             } else if (choice < 45) {
                 queue.write();
-                accepted.forEach(offset -> unconfirmed.get(keys.get(offset.intValue())).remove(offset));
+                accepted.forEach(
+                        offset -> unconfirmed.get(keys.get(offset.intValue())).remove(offset));
                 doneCount += accepted.size();
                 accepted.clear();
                 queue.pass(5);
@@ -216,10 +230,16 @@ final class KeyOrderTest {
                 queue.core.release(worker, queue.time());
             } else {
                 List<Long> got = queue.take(worker, 1 + random.nextInt(100));
-                got.stream().collect(Collectors.groupingBy(offset -> keys.get(offset.intValue()))).forEach((key, run) -> {
-                    assertThat(run).isEqualTo(unconfirmed.get(key).stream().limit(run.size()).toList());
-                    assertThat(held.values().stream().anyMatch(other -> other.contains(run.getFirst()))).isFalse();
-                });
+                got.stream()
+                        .collect(Collectors.groupingBy(offset -> keys.get(offset.intValue())))
+                        .forEach((key, run) -> {
+                            assertThat(run)
+                                    .isEqualTo(unconfirmed.get(key).stream()
+                                            .limit(run.size())
+                                            .toList());
+                            assertThat(held.values().stream().anyMatch(other -> other.contains(run.getFirst())))
+                                    .isFalse();
+                        });
                 if (!got.isEmpty()) {
                     held.put(worker, got);
                 }

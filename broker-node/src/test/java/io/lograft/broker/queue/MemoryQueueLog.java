@@ -44,7 +44,8 @@ final class MemoryQueueLog implements QueueLog {
 
     @Override
     public Optional<QueueBatch> batchAt(long offset) {
-        return Optional.ofNullable(offset < startOffset ? null : batches.ceilingEntry(offset)).map(Map.Entry::getValue);
+        return Optional.ofNullable(offset < startOffset ? null : batches.ceilingEntry(offset))
+                .map(Map.Entry::getValue);
     }
 
     /** One batch with a record for each key; null stands for none. */
@@ -54,7 +55,9 @@ final class MemoryQueueLog implements QueueLog {
 
     void appendMany(int count, IntFunction<String> key) {
         for (int from = 0; from < count; from += 1_000) {
-            append(IntStream.range(from, Math.min(count, from + 1_000)).mapToObj(key).toArray(String[]::new));
+            append(IntStream.range(from, Math.min(count, from + 1_000))
+                    .mapToObj(key)
+                    .toArray(String[]::new));
         }
     }
 
@@ -63,7 +66,8 @@ final class MemoryQueueLog implements QueueLog {
         Arrays.fill(keys, key);
         put(QueueBatch.of(batch(
                 keys,
-                index -> List.of(new RecordHeader(ScanRules.DELIVER_AT_HEADER, deliverAt[index].getBytes(StandardCharsets.UTF_8))),
+                index -> List.of(new RecordHeader(
+                        ScanRules.DELIVER_AT_HEADER, deliverAt[index].getBytes(StandardCharsets.UTF_8))),
                 Compression.NONE)));
     }
 
@@ -88,8 +92,7 @@ final class MemoryQueueLog implements QueueLog {
         put(QueueBatch.of(RecordBatch.at(BatchRewriter.filler(endOffset, endOffset + offsetCount - 1, 0), 0)));
     }
 
-    private RecordBatch batch(
-            String[] keys, IntFunction<List<RecordHeader>> headers, Compression compression) {
+    private RecordBatch batch(String[] keys, IntFunction<List<RecordHeader>> headers, Compression compression) {
         BatchBuilder builder = new BatchBuilder(1 << 24);
         for (int i = 0; i < keys.length; i++) {
             byte[] key = keys[i] == null ? null : keys[i].getBytes(StandardCharsets.UTF_8);

@@ -19,9 +19,14 @@ final class QueueDelaysTest {
 
     @Test
     void delaysInRandomOrderComeNeitherEarlyNorLateAcrossAFailover() {
-        long[] delays = new Random(1).longs(TestSize.of(20_000, 300_000), 1, 10_001).toArray();
+        long[] delays =
+                new Random(1).longs(TestSize.of(20_000, 300_000), 1, 10_001).toArray();
         for (int from = 0; from < delays.length; from += 1_000) {
-            queue.log.appendDelayed(null, Arrays.stream(delays, from, from + 1_000).mapToObj(QueueDelaysTest::in).toArray(String[]::new));
+            queue.log.appendDelayed(
+                    null,
+                    Arrays.stream(delays, from, from + 1_000)
+                            .mapToObj(QueueDelaysTest::in)
+                            .toArray(String[]::new));
         }
         assertThat(queue.drain(worker)).isEmpty();
         assertThat(queue.status().delayed()).isEqualTo(delays.length);
@@ -31,8 +36,14 @@ final class QueueDelaysTest {
             long untilMs = ms;
             queue.failOver();
             queue.pass(2_500);
-            assertThat(queue.drain(worker).stream().mapToLong(offset -> delays[offset.intValue()]).sorted().toArray())
-                    .isEqualTo(Arrays.stream(delays).filter(delay -> delay > untilMs - 2_500 && delay <= untilMs).sorted().toArray());
+            assertThat(queue.drain(worker).stream()
+                            .mapToLong(offset -> delays[offset.intValue()])
+                            .sorted()
+                            .toArray())
+                    .isEqualTo(Arrays.stream(delays)
+                            .filter(delay -> delay > untilMs - 2_500 && delay <= untilMs)
+                            .sorted()
+                            .toArray());
         }
     }
 
@@ -84,7 +95,8 @@ final class QueueDelaysTest {
     void pausesDoubleUpToTheirLimit() {
         QueuePolicy.Retries retries = new QueuePolicy.Retries(100, 1_000, 5_000);
 
-        assertThat(IntStream.of(1, 2, 3, 4, 99).mapToLong(retries::pauseMs)).containsExactly(1_000L, 2_000L, 4_000L, 5_000L, 5_000L);
+        assertThat(IntStream.of(1, 2, 3, 4, 99).mapToLong(retries::pauseMs))
+                .containsExactly(1_000L, 2_000L, 4_000L, 5_000L, 5_000L);
     }
 
     @Test

@@ -85,7 +85,8 @@ final class QueueLeasesTest {
         queue.take(one, 2);
         queue.take(sdk, 2);
 
-        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, List.of(0L, 2L)).error()).isEqualTo(ErrorCode.LEASE_LOST);
+        assertThat(queue.settle(one, Settlement.Kind.ACCEPT, List.of(0L, 2L)).error())
+                .isEqualTo(ErrorCode.LEASE_LOST);
         assertThat(queue.status().leased()).isEqualTo(4);
         Settlement all = new Settlement(0, Long.MAX_VALUE - 1, Settlement.Kind.ACCEPT);
         assertThat(queue.core.settle(sdk, List.of(all), queue.time()).lost())
@@ -98,8 +99,10 @@ final class QueueLeasesTest {
         queue.log.append("a", "b");
         queue.take(one, 2);
 
-        for (List<Long> offsets : List.of(List.of(0L, 0L), List.of(1L, 0L), List.of(-1L), List.of(0L, Long.MAX_VALUE))) {
-            assertThat(queue.settle(one, Settlement.Kind.ACCEPT, offsets).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        for (List<Long> offsets :
+                List.of(List.of(0L, 0L), List.of(1L, 0L), List.of(-1L), List.of(0L, Long.MAX_VALUE))) {
+            assertThat(queue.settle(one, Settlement.Kind.ACCEPT, offsets).error())
+                    .isEqualTo(ErrorCode.INVALID_REQUEST);
         }
         assertThat(queue.status().leased()).isEqualTo(2);
     }

@@ -58,7 +58,9 @@ final class QueueCoordinationTest {
 
     QueueCoordinationTest() {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
-        storeBroker = ((CoordinatorLocation.Found) cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE))).broker();
+        storeBroker = ((CoordinatorLocation.Found)
+                        cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE)))
+                .broker();
         topic = cluster.createTopic("orders", 3);
         partition = IntStream.range(0, 3)
                 .mapToObj(number -> new PartitionId(topic, number))
@@ -81,7 +83,8 @@ final class QueueCoordinationTest {
         cluster.leaderOf(to)
                 .intake()
                 .accept(
-                        new ProduceIntake.Batch(to, batch, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty()),
+                        new ProduceIntake.Batch(
+                                to, batch, RequiredAcks.ALL, 5_000, -1, SentSequences.NONE, Optional.empty()),
                         (done, timeMs) -> outcome.complete(done));
         assertThat(cluster.await(outcome)).isInstanceOf(ProduceOutcome.Acknowledged.class);
     }
@@ -107,7 +110,8 @@ final class QueueCoordinationTest {
     }
 
     private ErrorCode settle(QueueWorker worker, long offset, Settlement.Kind kind) {
-        return cluster.await(worker.settle(partition, List.of(new Settlement(offset, offset, kind, -1, "it failed")))).error();
+        return cluster.await(worker.settle(partition, List.of(new Settlement(offset, offset, kind, -1, "it failed"))))
+                .error();
     }
 
     private QueueLeaders elsewhere() {
@@ -142,9 +146,12 @@ final class QueueCoordinationTest {
         set("share.order", "key");
         set("share.record.lock.duration.ms", "300");
         set("share.delivery.count.limit", "10");
-        List<QueueWorker> workers = IntStream.range(0, 200).mapToObj(number -> worker("w" + number)).toList();
-        List<CompletableFuture<List<Acquired>>> calls = workers.stream().map(this::fetch).toList();
-        LongSupplier answered = () -> calls.stream().filter(CompletableFuture::isDone).count();
+        List<QueueWorker> workers =
+                IntStream.range(0, 200).mapToObj(number -> worker("w" + number)).toList();
+        List<CompletableFuture<List<Acquired>>> calls =
+                workers.stream().map(this::fetch).toList();
+        LongSupplier answered =
+                () -> calls.stream().filter(CompletableFuture::isDone).count();
         cluster.pass(100);
 
         produce("a");
@@ -216,7 +223,8 @@ final class QueueCoordinationTest {
         produce(new PartitionId(topic, 3), "added", 1);
 
         assertThat(take(worker("one")).first()).isEqualTo(1);
-        assertThat(run(new PartitionId(topic, 3), new QueueCommand.Start()).lag()).isEqualTo(1);
+        assertThat(run(new PartitionId(topic, 3), new QueueCommand.Start()).lag())
+                .isEqualTo(1);
     }
 
     @Test
@@ -237,7 +245,8 @@ final class QueueCoordinationTest {
 
         run(partition, new QueueCommand.Reset(0));
         assertThat(take(worker)).isEqualTo(new LeasedSpan(0, 0, 1));
-        assertThat(cluster.await(elsewhere().delete(QUEUE, Optional.empty())).topics()).containsExactly("orders");
+        assertThat(cluster.await(elsewhere().delete(QUEUE, Optional.empty())).topics())
+                .containsExactly("orders");
 
         assertThat(settle(worker, 0, Settlement.Kind.ACCEPT)).isEqualTo(ErrorCode.LEASE_LOST);
         assertThat(status().isStarted()).isFalse();
@@ -268,7 +277,9 @@ final class QueueCoordinationTest {
             assertThat(letter.value()).hasSize(3);
             assertThat(letter.headers())
                     .hasSize(7)
-                    .contains(new RecordHeader("trace", bytes("t")), new RecordHeader("__dlq.errors.message", bytes("it failed")));
+                    .contains(
+                            new RecordHeader("trace", bytes("t")),
+                            new RecordHeader("__dlq.errors.message", bytes("it failed")));
         });
     }
 
@@ -284,21 +295,31 @@ final class QueueCoordinationTest {
 
         DecodedRecord letter = records(letters).getFirst();
         assertThat(letter.hasValue()).isFalse();
-        assertThat(new String(letter.headers().getLast().value(), StandardCharsets.UTF_8)).contains("too large");
+        assertThat(new String(letter.headers().getLast().value(), StandardCharsets.UTF_8))
+                .contains("too large");
     }
 
     private PartitionId createDeadLetterTopic() {
         PartitionId id = new PartitionId(new TopicId(9, 9), 0);
         cluster.metadata.carryOut(new MetadataCommand.CreateTopic(
-                id.topic(), "dlq.billing", 1, 1, new TreeMap<>(Map.of("errors.deadletterqueue.group.enable", "true")),
-                TopicDefaults.STANDARD, 0, false, false));
+                id.topic(),
+                "dlq.billing",
+                1,
+                1,
+                new TreeMap<>(Map.of("errors.deadletterqueue.group.enable", "true")),
+                TopicDefaults.STANDARD,
+                0,
+                false,
+                false));
         cluster.openReplicas();
         return id;
     }
 
     private List<DecodedRecord> records(PartitionId id) throws IOException {
         List<DecodedRecord> records = new ArrayList<>();
-        for (ByteBuffer slice : ((LogRead.Batches) cluster.replica(id).read(0, 1 << 20, cluster.replica(id).view().highWatermark())).slices()) {
+        for (ByteBuffer slice : ((LogRead.Batches) cluster.replica(id)
+                        .read(0, 1 << 20, cluster.replica(id).view().highWatermark()))
+                .slices()) {
             for (BatchReader batches = BatchReader.over(slice); batches.advance(); ) {
                 for (RecordCursor cursor = batches.batch().records(); cursor.advance(); ) {
                     records.add(cursor.record());

@@ -1,15 +1,5 @@
 package io.lograft.broker.service;
 
-import io.lograft.broker.app.member.ImageFacts;
-import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.runtime.QueueSettings;
-import io.lograft.broker.service.offset.LeaderOffsets;
-import io.lograft.broker.service.read.PartitionReader;
-import io.lograft.broker.service.read.ReadJudge;
-import io.lograft.broker.service.read.ReadSource;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
@@ -21,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.api.ClusterFixture;
+import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -35,6 +26,8 @@ import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.QueueSettings;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
@@ -46,6 +39,10 @@ import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
@@ -69,11 +66,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Three brokers with real logs, coordinators and calls between them, on one loop in virtual time. Each partition has one
@@ -182,7 +182,7 @@ final class TransactionalCluster implements Clock {
                         () -> CompletableFuture.completedFuture(++lastProducerId),
                         metadata::image),
                 new ProduceIntake(new ProduceIntake.Environment(registry, none, loops), 0, () -> {}),
- queues(self, registry));
+                queues(self, registry));
     }
 
     private QueueLeaders queues(BrokerId self, PartitionRegistry registry) {
@@ -190,7 +190,8 @@ final class TransactionalCluster implements Clock {
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
         LeaderOffsets offsets = new LeaderOffsets(registry, facts, barrier, loop);
         return QueueLeaders.attach(
-                new QueueLeaders.Cluster(self, metadata::image, broker -> Optional.of(new Link(broker)), topic(InternalTopic.QUEUES)),
+                new QueueLeaders.Cluster(
+                        self, metadata::image, broker -> Optional.of(new Link(broker)), topic(InternalTopic.QUEUES)),
                 new QueueLeaders.Local(
                         new ProduceIntake.Environment(registry, facts, loops),
                         new PartitionReader(registry, facts, new ReadJudge(facts, barrier), offsets, ReadSource.LOCAL),
@@ -345,9 +346,13 @@ final class TransactionalCluster implements Clock {
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
             callCount++;
             return new DirectCall<>(
-                    (ServerMethodDefinition<Q, R>) Stream.of(member(to).coordinators().peerService(), member(to).queues().peerService())
+                    (ServerMethodDefinition<Q, R>) Stream.of(
+                                    member(to).coordinators().peerService(),
+                                    member(to).queues().peerService())
                             .map(service -> service.bindService().getMethod(method.getFullMethodName()))
-                            .filter(Objects::nonNull).findFirst().orElseThrow(),
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElseThrow(),
                     request -> silent.contains(to) || isLost.test(request));
         }
     }

@@ -721,7 +721,7 @@ public final class SettingTable {
             .described("Whether a record waits for the time in its header lograft-deliver-at.");
 
     public static final Setting<Integer> SHARE_LEASE = ofQueuesAndBrokers(
-                    "group.share.record.lock.duration.ms", ints(100, DAY_MS))
+                    "group.share.record.lock.duration.ms", "share.record.lock.duration.ms", ints(100, DAY_MS))
             .byDefault(30_000)
             .described("A record goes to another worker if it is neither settled nor renewed for this long.");
 
@@ -730,7 +730,7 @@ public final class SettingTable {
             .described("Whether workers may renew their leases.");
 
     public static final Setting<Integer> SHARE_ATTEMPTS = ofQueuesAndBrokers(
-                    "group.share.delivery.count.limit", ints(1, Short.MAX_VALUE))
+                    "group.share.delivery.count.limit", "share.delivery.count.limit", ints(1, Short.MAX_VALUE))
             .byDefault(5)
             .described("A record is dead after this many failed attempts.");
 
@@ -743,12 +743,12 @@ public final class SettingTable {
             .described("The pause stops doubling at this length.");
 
     public static final Setting<Integer> SHARE_LEASES_MAX = ofQueuesAndBrokers(
-                    "group.share.partition.max.record.locks", ints(1, 1_000_000))
+                    "group.share.partition.max.record.locks", "share.partition.max.record.locks", ints(1, 1_000_000))
             .byDefault(2_000)
             .described("How many records of a partition may be leased at a time. Records that wait do not count.");
 
     public static final Setting<Integer> SHARE_OPEN_MAX = ofQueuesAndBrokers(
-                    "group.share.partition.max.open.records", intsFrom(100))
+                    "group.share.partition.max.open.records", "share.partition.max.open.records", intsFrom(100))
             .byDefault(1_000_000)
             .described("How many unfinished records and keys a queue tracks in a partition. At the limit, later"
                     + " records wait in the log.");
@@ -769,12 +769,13 @@ public final class SettingTable {
             .byDefault(false)
             .described("Whether queues may write their dead letters to this topic.");
 
-    public static final Setting<Integer> SHARE_SESSION = ofQueuesAndBrokers("group.share.session.timeout.ms", intsFrom(1))
+    public static final Setting<Integer> SHARE_SESSION = ofQueuesAndBrokers(
+                    "group.share.session.timeout.ms", "share.session.timeout.ms", intsFrom(1))
             .byDefault(45_000)
             .described("A member is removed from its share group if it sends no heartbeat for this long.");
 
     public static final Setting<Integer> SHARE_HEARTBEAT = ofQueuesAndBrokers(
-                    "group.share.heartbeat.interval.ms", intsFrom(1))
+                    "group.share.heartbeat.interval.ms", "share.heartbeat.interval.ms", intsFrom(1))
             .byDefault(5_000)
             .described("How often a member of a share group sends a heartbeat.");
 
@@ -1022,8 +1023,8 @@ public final class SettingTable {
         return withoutBrokerKey(QUEUES, values).groupKey(key).newInMetadata();
     }
 
-    private static <T> SettingDraft<T> ofQueuesAndBrokers(String key, AllowedValues<T> values) {
-        return broker(QUEUES, key, values).groupKey(key.substring("group.".length())).newInMetadata();
+    private static <T> SettingDraft<T> ofQueuesAndBrokers(String key, String groupKey, AllowedValues<T> values) {
+        return broker(QUEUES, key, values).groupKey(groupKey).newInMetadata();
     }
 
     private static <T> SettingDraft<T> ofRemoteTopics(String key, AllowedValues<T> values) {

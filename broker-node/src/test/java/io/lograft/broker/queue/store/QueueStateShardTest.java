@@ -67,12 +67,18 @@ final class QueueStateShardTest {
     }
 
     private AskAboutQueueResponse ask(AskAboutQueueRequest.Builder request) {
-        shard.handle(1, request.setQueue("q").setTopicId(ByteString.copyFrom(new byte[16])).build(), turn);
+        shard.handle(
+                1,
+                request.setQueue("q")
+                        .setTopicId(ByteString.copyFrom(new byte[16]))
+                        .build(),
+                turn);
         return turn.answer;
     }
 
     private AskAboutQueueResponse load(int epoch) {
-        return ask(AskAboutQueueRequest.newBuilder().setLoad(QueueLoad.newBuilder().setLeaderEpoch(epoch).setCreates(true)));
+        return ask(AskAboutQueueRequest.newBuilder()
+                .setLoad(QueueLoad.newBuilder().setLeaderEpoch(epoch).setCreates(true)));
     }
 
     private AskAboutQueueResponse write(AskAboutQueueResponse loaded, long number, long page, ByteString content) {
@@ -85,7 +91,8 @@ final class QueueStateShardTest {
     }
 
     private void reset(int epoch, ByteString state) {
-        ask(AskAboutQueueRequest.newBuilder().setReset(QueueReset.newBuilder().setLeaderEpoch(epoch).setState(state)));
+        ask(AskAboutQueueRequest.newBuilder()
+                .setReset(QueueReset.newBuilder().setLeaderEpoch(epoch).setState(state)));
     }
 
     private void failOver() throws IOException {
@@ -158,7 +165,9 @@ final class QueueStateShardTest {
 
         AskAboutQueueResponse first = load(2);
         AskAboutQueueResponse rest = ask(AskAboutQueueRequest.newBuilder()
-                .setReadPages(QueuePagesRead.newBuilder().setFence(first.getHead().getFence()).setFromPage(1)));
+                .setReadPages(QueuePagesRead.newBuilder()
+                        .setFence(first.getHead().getFence())
+                        .setFromPage(1)));
 
         assertThat(List.of(first.getHasMorePages(), rest.getHasMorePages())).containsExactly(true, false);
         assertThat(rest.getPages(0).getNumber()).isEqualTo(5);
