@@ -12,15 +12,19 @@ export function signIn() {
       location.reload();
     });
   return [
-    el("h1", {}, "Sign in"),
-    failure,
-    form(
-      "Sign in",
-      ({ user, password }) => send(`Basic ${base64(`${user}:${password}`)}`),
-      field("User", "user", {}, "text"),
-      field("Password", "password", {}, "password"),
+    el(
+      "div",
+      { class: "sign-in" },
+      el("h1", {}, "Sign in"),
+      failure,
+      form(
+        "Sign in",
+        ({ user, password }) => send(`Basic ${base64(`${user}:${password}`)}`),
+        field("User", "user", {}, "text"),
+        field("Password", "password", {}, "password"),
+      ),
+      form("Use token", ({ token }) => send(`Bearer ${token}`), field("Or a token", "token", {}, "password")),
     ),
-    form("Use token", ({ token }) => send(`Bearer ${token}`), field("Or a token", "token", {}, "password")),
   ];
 }
 

@@ -5,7 +5,17 @@ type Load = { sizeBytes: number; producedRecordsRate: number; producedBytesRate:
 type Setting = { name: string; value: string; source: string };
 type Joining = { brokerId: number; percent: number | null; bytesLeft: number | null };
 type OffsetMove = { partition: string; before: number | null; after: number };
-type Shown = { text: string; isBinary: boolean; isCut: boolean; sizeBytes: number };
+type Finding = { what: string; next: string | null };
+/** Why the user cannot make a change; null if they can. */
+type Denial = string | null;
+/** What the schema registry makes of a key or value: either `json` or a `problem`. */
+type Schema = { id: string; format?: string; typeName?: string; json?: string; isCut?: boolean; problem?: string };
+type Shown = { text: string; isBinary: boolean; isCut: boolean; sizeBytes: number; schema?: Schema };
+type Series = { measure: string; brokerId: number; topic: string; group: string; values: (number | null)[] };
+type User = { user: string; mechanisms: string[]; roles: string[]; ruleCount: number; blocked: boolean };
+type Acl = { id: string; principal: string; permission: string; operation: string; resource: string; host: string };
+type Quota = { id: string; user: string; clientId: string; quota: string; value: number };
+type AccessList<Row> = Paged<Row> & { denial: Denial; isEnforced: boolean };
 type ShownRecord = {
   partition: number;
   offset: number;
@@ -47,6 +57,7 @@ type Partition = {
   highWatermark: number | null;
   lastStableOffset: number | null;
   sizeBytes: number | null;
+  findings: Finding[];
   transaction: { transactionalId: string | null; producerId: string; firstOffset: number; ageMs: number } | null;
 };
 type Transaction = {
@@ -75,10 +86,11 @@ type Progress = {
   lag: number | null;
   lagSeconds: number | null;
   memberId: string | null;
+  hasFinding: boolean;
 };
 
-/** By path below /api/. */
-type Answers = {
+/** By path below /api/. The file of another page may declare more of this interface. */
+interface Answers {
   access: { mayChange: boolean; user: string };
   "sign-in": object;
   "sign-out": object;
@@ -95,8 +107,15 @@ type Answers = {
   };
   broker: { directories: Directory[]; settings: Setting[] };
   events: Paged<{ timeMs: number; kind: string; text: string }>;
-  topics: Paged<Topic> & { silentBrokers: number[] };
-  topic: Paged<Partition> & { settings: Setting[] };
+  topics: Paged<Topic> & { silentBrokers: number[]; denial: Denial };
+  topic: Paged<Partition> & {
+    settings: Setting[];
+    state: string;
+    denials: Record<"produce" | "configure" | "grow" | "delete", Denial>;
+  };
+  consumers: Paged<{ group: string; memberCount: number; lag: number; lagSeconds: number }>;
+  health: { troubles: string[] };
+  history: { endMs: number; stepMs: number; silentBrokers: number[]; isIncomplete: boolean; series: Series[] };
   moves: Paged<Move>;
   records: {
     records: ShownRecord[];
@@ -105,9 +124,41 @@ type Answers = {
     recordsLeft: number;
     silentPartitions: number[];
   };
-  groups: Paged<{ group: string; state: string; memberCount: number; coordinator: number; lag: number | null }>;
-  group: Paged<Progress> & { state: string; members: { memberId: string; host: string; partitionCount: number }[] };
+  groups: Paged<{
+    group: string;
+    state: string;
+    memberCount: number;
+    coordinator: number;
+    lag: number | null;
+    lagSeconds: number | null;
+  }>;
+  group: Paged<Progress> & {
+    state: string;
+    findings: Finding[];
+    denials: Record<"reset" | "delete", Denial>;
+    members: { memberId: string; clientId: string; host: string; partitionCount: number }[];
+  };
   transactions: Paged<Transaction>;
   "reset-plan": { moves: OffsetMove[]; offsets: string };
   reset: { former: string };
-};
+  produce: { partition: number; offset: number };
+  users: AccessList<User>;
+  acls: AccessList<Acl>;
+  quotas: AccessList<Quota>;
+  "create-topic": object;
+  "configure-topic": object;
+  "grow-topic": object;
+  "delete-topic": object;
+  "delete-offsets": object;
+  "delete-group": object;
+  "create-user": object;
+  "set-password": object;
+  "set-roles": object;
+  "block-user": object;
+  "unblock-user": object;
+  "delete-user": object;
+  "create-acl": object;
+  "delete-acl": object;
+  "set-quota": object;
+  "delete-quota": object;
+}

@@ -10,7 +10,36 @@ export function bytes(value) {
   if (value === null || value < 0) return "–";
   const units = ["B", "kB", "MB", "GB", "TB"];
   const step = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, value)) / 3));
-  return `${(value / 1000 ** step).toFixed(step === 0 ? 0 : 1)} ${units[step]}`;
+  return `${Number((value / 1000 ** step).toFixed(step === 0 ? 0 : 1))} ${units[step]}`;
+}
+
+/** @param {number} value @param {string} noun in the singular */
+export function amount(value, noun) {
+  return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+}
+
+/** @param {number} perSecond */
+export function rate(perSecond) {
+  return `${perSecond < 10 ? Number(perSecond.toFixed(1)) : count(perSecond)}/s`;
+}
+
+/** In the two largest units, such as "15 min 35 s". @param {number | null} ms */
+export function duration(ms) {
+  if (ms === null) return "–";
+  if (ms === 0) return "0 s";
+  if (ms < 1000) return `${Number(ms.toFixed(ms < 10 ? 1 : 0))} ms`;
+  if (ms < 10_000) return `${Number((ms / 1000).toFixed(1))} s`;
+  const seconds = Math.round(ms / 1000);
+  const days = Math.floor(seconds / 86_400);
+  const parts = [
+    amount(days, "day"),
+    `${Math.floor(seconds / 3600) % 24} h`,
+    `${Math.floor(seconds / 60) % 60} min`,
+    `${seconds % 60} s`,
+  ];
+  /** @param {string} part */
+  const isSome = (part) => !part.startsWith("0");
+  return parts.slice(parts.findIndex(isSome)).slice(0, 2).filter(isSome).join(" ");
 }
 
 /** A record may have any number for a timestamp. @param {number} ms */

@@ -1,42 +1,57 @@
 // Shows the page that the address names, and listens to keys and to the choice of colours.
 import { showAccount, signIn } from "./account.js";
-import { broker, cluster, events } from "./cluster.js";
-import { el } from "./elements.js";
-import { group, groups } from "./groups.js";
-import { records } from "./records.js";
-import { moves, topic, topics } from "./topics.js";
-import { transactions } from "./transactions.js";
+import { el, link, pill } from "./elements.js";
+import { amount } from "./format.js";
+import { MENU } from "./pages.js";
+import { ask, repeat } from "./requests.js";
 
-const PAGES = new Map(
-  Object.entries({ cluster, broker, topics, topic, records, groups, group, moves, events, transactions }),
-);
-const PARENTS = new Map(Object.entries({ broker: "cluster", topic: "topics", records: "topics", group: "groups" }));
+const HEALTH_MS = 10_000;
 const main = document.getElementsByTagName("main")[0];
-const tabs = [...document.getElementsByTagName("nav")[0].querySelectorAll("a")];
+const menu = Object.entries(MENU).map(([text, pages], index) => ({
+  pages: new Map(Object.entries(pages)),
+  tab: el(
+    "a",
+    { href: `#${Object.keys(pages)[0]}` },
+    text,
+    index < 9 ? el("kbd", { "aria-hidden": "true" }, index + 1) : "",
+  ),
+}));
 let visit = new AbortController();
 let isUnknown = false;
 
 function show() {
   visit.abort();
   visit = new AbortController();
+  document.querySelector("dialog")?.remove();
   const [name, query] = (location.hash.slice(1) || "cluster").split("?");
-  const page = isUnknown ? signIn : (PAGES.get(name) ?? (() => [el("h1", {}, "No such page")]));
+  const entry = menu.find(({ pages }) => pages.has(name));
+  const page = isUnknown ? signIn : (entry?.pages.get(name) ?? (() => [el("h1", {}, "No such page")]));
   main.replaceChildren(el("div", {}, ...page(Object.fromEntries(new URLSearchParams(query)), visit.signal)));
   main.focus({ preventScroll: true });
   document.title = `${main.querySelector("h1")?.textContent} · Lograft`;
-  for (const tab of tabs) tab.ariaCurrent = tab.hash === `#${PARENTS.get(name) ?? name}` ? "page" : null;
+  for (const { tab } of menu) tab.ariaCurrent = tab === entry?.tab ? "page" : null;
+}
+
+/** Keeps the cluster's health in sight on every page. A user who may not know it gets no mark. */
+async function showHealth() {
+  const mark = /** @type {HTMLElement} */ (document.getElementById("health"));
+  const [text, look] = await ask("health").then(
+    ({ troubles }) => (troubles.length === 0 ? ["No problems", "good"] : [amount(troubles.length, "problem"), "bad"]),
+    (failure) => (failure.status === 401 || failure.status === 403 ? ["", ""] : ["No answer", "bad"]),
+  );
+  mark.replaceChildren(...(text ? [link(pill(text, look), "cluster", {})] : []));
 }
 
 /** @param {KeyboardEvent} event */
 function onKey(event) {
-  if (event.ctrlKey || event.metaKey || event.altKey) return;
-  if (document.activeElement?.matches("input, select")) {
+  if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector("dialog")) return;
+  if (document.activeElement?.matches("input, select, textarea")) {
     if (event.key === "Escape") main.focus();
   } else if (event.key === "/") {
     event.preventDefault();
     main.querySelector("input")?.focus();
   } else {
-    tabs[Number(event.key) - 1]?.click();
+    menu[Number(event.key) - 1]?.tab.click();
   }
 }
 
@@ -53,10 +68,12 @@ function askWho() {
   main.querySelector("input")?.focus();
 }
 
+document.documentElement.style.colorScheme = localStorage.getItem("colours") ?? "";
+document.getElementsByTagName("nav")[0].append(...menu.map(({ tab }) => tab));
 addEventListener("unknown-user", askWho, { once: true });
 addEventListener("hashchange", show);
 addEventListener("keydown", onKey);
 document.getElementById("theme")?.addEventListener("click", changeColours);
 show();
-void showAccount(document.getElementsByTagName("header")[0]);
-document.documentElement.style.colorScheme = localStorage.getItem("colours") ?? "";
+void showAccount(/** @type {HTMLElement} */ (document.getElementById("account")));
+void repeat(showHealth, HEALTH_MS, new AbortController().signal);

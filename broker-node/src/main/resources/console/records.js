@@ -1,53 +1,19 @@
 // The page that searches the records of a topic, and follows its end.
-import { button, el, field, link, search, table } from "./elements.js";
-import { bytes, count, millis, time } from "./format.js";
+import { address, button, el, field, search } from "./elements.js";
+import { download } from "./export.js";
+import { count, millis } from "./format.js";
+import { COLUMNS, decoderChoice, recordRows } from "./record.js";
 import { ask, attempt, repeat } from "./requests.js";
+import { topicFrame } from "./topic.js";
 
 /** @import { Params } from "./elements.js" */
 /** @import { Page } from "./requests.js" */
 
 const ROWS_MAX = 500;
-const LINE_CHARS_MAX = 200;
 const HITS_WANTED = 100;
 const REQUESTS_MAX = 10;
 const TAIL_MS = 1000;
-
-/** @param {Shown | null} shown */
-function content(shown) {
-  if (shown === null || shown.sizeBytes === 0) return el("i", { class: "faint" }, shown === null ? "null" : "empty");
-  const note = el(
-    "i",
-    { class: "faint" },
-    shown.isBinary ? " binary" : "",
-    shown.isCut ? ` cut, ${bytes(shown.sizeBytes)} in all` : "",
-  );
-  const whole = el("code", {}, shown.text);
-  if (shown.text.length <= LINE_CHARS_MAX) return el("span", {}, whole, note);
-  return el("details", {}, el("summary", {}, el("code", {}, `${shown.text.slice(0, LINE_CHARS_MAX)}…`), note), whole);
-}
-
-/** @param {ShownRecord} record */
-function headers(record) {
-  const more = record.headerCount - record.headers.length;
-  const lines = record.headers.map((header) => el("div", {}, content(header.key), "=", content(header.value)));
-  return el("div", {}, ...lines, more > 0 ? `${count(more)} more` : "");
-}
-
-/** @param {ShownRecord[]} rows */
-function recordTable(rows) {
-  return table(
-    rows,
-    {
-      Time: (one) => el("time", {}, time(one.timestampMs)),
-      "#Partition": (one) => one.partition,
-      "#Offset": (one) => one.offset,
-      Key: (one) => content(one.key),
-      Value: (one) => content(one.value),
-      Headers: headers,
-    },
-    "No records.",
-  );
-}
+const FRAME_MS = 30_000;
 
 /** What a search has found so far, the newest first. Each step goes on where the one before ended. */
 class Scan {
@@ -58,13 +24,27 @@ class Scan {
   #hasSkipped = false;
   #asked;
   #failure = el("div");
-  #status = el("p", { class: "pager", role: "status" });
+  #view;
+  #status;
+  #head = el("thead", {}, el("tr", {}, ...COLUMNS.map((name) => el("th", {}, name))));
+  #table = el("table", { class: "records" }, this.#head);
   #results = el("div");
-  element = el("div", {}, this.#failure, this.#status, this.#results);
+  element = el("div", {}, this.#failure, this.#results);
 
-  /** @param {Params} params */
-  constructor(params) {
+  /** @param {Params} params of the search @param {Params} view the topic and the decoders, which may change @param {Element} status */
+  constructor(params, view, status) {
+    this.#view = view;
+    this.#status = status;
     this.#asked = /** @type {Params} */ ({ ...params, since: millis(params.since), until: millis(params.until, 999) });
+  }
+
+  get rows() {
+    return this.#rows;
+  }
+
+  /** After the choice of another decoder. */
+  redraw() {
+    this.#table.replaceChildren(this.#head, ...this.#rows.map((record) => recordRows(record, this.#view)));
   }
 
   step = () =>
@@ -88,11 +68,18 @@ class Scan {
     this.#hasSkipped ||= skips;
     this.#cursor = skips ? "" : answer.cursor;
     this.#read += answer.recordsRead;
-    if (answer.records.length > 0 || this.#rows.length === 0) {
-      answer.records.sort((one, other) => other.timestampMs - one.timestampMs || other.offset - one.offset);
-      this.#rows = [...answer.records, ...this.#rows].slice(0, ROWS_MAX);
-      this.#results.replaceChildren(recordTable(this.#rows));
+    answer.records.sort((one, other) => other.timestampMs - one.timestampMs || other.offset - one.offset);
+    this.#rows = [...answer.records, ...this.#rows].slice(0, ROWS_MAX);
+    // Rows are only added, so that an opened record stays open.
+    this.#head.after(...answer.records.map((record) => recordRows(record, this.#view)));
+    while (this.#table.tBodies.length > ROWS_MAX) this.#table.lastChild?.remove();
+    if (!this.#table.isConnected) {
+      const isEmpty = this.#rows.length === 0;
+      this.#results.replaceChildren(
+        isEmpty ? el("p", { class: "none" }, "No records.") : el("div", { class: "table" }, this.#table),
+      );
     }
+    if (!this.element.isConnected) return;
     const more = button(`Load more (${count(answer.recordsLeft)} records left)`, async () => {
       more.disabled = true;
       await this.step();
@@ -112,32 +99,69 @@ class Scan {
 
 /** @type {Page} */
 export const records = (params, left) => {
-  const first = new Scan(params);
-  void first.step();
-  const place = el("div", {}, first.element);
+  const status = el("p", { class: "pager faint", role: "status" });
+  const failure = el("div");
+  const place = el("div");
   /** @type {AbortController | null} */
   let following = null;
+  /** @type {Params} */
+  const kept = { topic: params.topic, keyAs: params.keyAs ?? "", valueAs: params.valueAs ?? "" };
+  /** @param {Params} more */
+  const begin = (more) => {
+    const next = new Scan({ ...params, ...more }, kept, status);
+    place.replaceChildren(next.element);
+    return next;
+  };
+  let scan = begin({});
+  void scan.step();
   const tail = button("Live tail", () => {
     following?.abort();
     following = following ? null : new AbortController();
     tail.ariaPressed = String(following !== null);
     if (following) {
-      const scan = new Scan({ ...params, from: "end" });
-      place.replaceChildren(scan.element);
+      scan = begin({ from: "end" });
       void repeat(scan.step, TAIL_MS, AbortSignal.any([left, following.signal]));
     }
   });
-  const fields = search(
+  const showProduced = () => {
+    if (following) return;
+    scan = begin({});
+    void scan.step();
+  };
+  addEventListener("produced", showProduced, { signal: left });
+  /** @param {string} label @param {string} name */
+  const decoder = (label, name) =>
+    decoderChoice(label, kept[name], (chosen) => {
+      kept[name] = chosen;
+      history.replaceState(null, "", `#${address("records", { ...params, ...kept })}`);
+      scan.redraw();
+    });
+  const filters = search(
     "records",
-    { topic: params.topic },
+    kept,
     field("Text", "text", params),
     field("Whole key", "key", params),
-    field("Header, or header=value", "header", params),
+    field("Header", "header", params, "search", "name or name=value"),
     field("Since", "since", params, "datetime-local"),
     field("Until", "until", params, "datetime-local"),
     field("Partition", "partition", params, "number"),
     field("From offset", "from", params, "number"),
   );
-  fields.append(tail);
-  return [el("h1", {}, "Records of ", link(params.topic, "topic", { topic: params.topic })), fields, place];
+  filters.className = "filters";
+  const exporting = button("Export", () => attempt(failure, () => download(params.topic, scan.rows)));
+  return [
+    topicFrame("records", params, left, FRAME_MS).top,
+    filters,
+    el(
+      "div",
+      { class: "toolbar" },
+      status,
+      decoder("Keys as", "keyAs"),
+      decoder("Values as", "valueAs"),
+      exporting,
+      tail,
+    ),
+    failure,
+    place,
+  ];
 };

@@ -1,59 +1,46 @@
-// The pages about topics, their partitions, and moves of partitions.
-import { choice, el, field, link, pager, search, settings, silence, state, table } from "./elements.js";
-import { bytes, count } from "./format.js";
-import { live } from "./requests.js";
-import { openTransaction } from "./transactions.js";
+// The list of topics, and the moves of partitions.
+import { actions } from "./actions.js";
+import { choice, el, field, heading, link, pager, search, silence, state, table } from "./elements.js";
+import { bytes, count, rate } from "./format.js";
+import { feed, live } from "./requests.js";
+import { createTopic } from "./topic-actions.js";
 
 /** @import { Page } from "./requests.js" */
 
 const ORDERS = { "": "name", size: "size", written: "bytes written", read: "bytes read", trouble: "problems first" };
 
 /** @type {Page} */
-export const topics = (params, left) => [
-  el("h1", {}, "Topics"),
-  search("topics", {}, field("Name", "filter", params), choice("Order", "sort", params, ORDERS)),
-  live("topics", params, left, (answer) => [
-    silence(answer.silentBrokers),
-    table(
-      answer.rows,
-      {
-        Topic: (one) => link(one.name, "topic", { topic: one.name }),
-        State: (one) => state(one.state),
-        "#Partitions": (one) => count(one.partitionCount),
-        "#Replicas": (one) => one.replicationFactor,
-        "#Size": (one) => bytes(one.load.sizeBytes),
-        "#Records/s": (one) => count(one.load.producedRecordsRate),
-        "#Written/s": (one) => bytes(one.load.producedBytesRate),
-        "#Read/s": (one) => bytes(one.load.fetchedBytesRate),
-        Browse: (one) => link("Records", "records", { topic: one.name }),
-      },
-      params.filter ? "No topic matches the filter." : "No topics yet. Create one: lograft topic create orders",
+export const topics = (params, left) => {
+  const { failure, part } = feed("topics", params, left);
+  return [
+    heading(
+      "Topics",
+      "",
+      part(({ denial }) => [actions(createTopic(denial))]),
     ),
-    pager(answer, "topics", params),
-  ]),
-];
-
-/** @type {Page} */
-export const topic = (params, left) => [
-  el("h1", {}, `Topic ${params.topic}`),
-  el("p", {}, link("Records", "records", { topic: params.topic })),
-  live("topic", params, left, (answer) => [
-    table(answer.rows, {
-      Partition: (one) => link(one.partition, "records", { topic: params.topic, partition: String(one.partition) }),
-      State: (one) => state(one.state),
-      Leader: (one) => (one.leader < 0 ? "–" : one.leader),
-      Replicas: (one) => one.replicas.join(", "),
-      "In sync": (one) => one.isr.join(", "),
-      "#Log start": (one) => count(one.logStart),
-      "#High watermark": (one) => count(one.highWatermark),
-      "#Size": (one) => bytes(one.sizeBytes),
-      "Open transaction": openTransaction,
-    }),
-    pager(answer, "topic", params),
-    el("h2", {}, "Settings"),
-    settings(answer.settings),
-  ]),
-];
+    search("topics", {}, field("Name", "filter", params), choice("Order", "sort", params, ORDERS)),
+    failure,
+    part((answer) => [
+      silence(answer.silentBrokers),
+      table(
+        answer.rows,
+        {
+          Topic: (one) => link(one.name, "topic", { topic: one.name }),
+          State: (one) => state(one.state),
+          "#Partitions": (one) => count(one.partitionCount),
+          "#Replicas": (one) => one.replicationFactor,
+          "#Size": (one) => bytes(one.load.sizeBytes),
+          "#Records": (one) => rate(one.load.producedRecordsRate),
+          "#Written": (one) => `${bytes(one.load.producedBytesRate)}/s`,
+          "#Read": (one) => `${bytes(one.load.fetchedBytesRate)}/s`,
+          "#": (one) => link("Records", "records", { topic: one.name }),
+        },
+        params.filter ? "No topic matches the filter." : "No topics yet.",
+      ),
+      pager(answer, "topics", params),
+    ]),
+  ];
+};
 
 /** @param {Joining} replica */
 function progress(replica) {
@@ -63,7 +50,7 @@ function progress(replica) {
 
 /** @type {Page} */
 export const moves = (params, left) => [
-  el("h1", {}, "Moves"),
+  heading("Moves"),
   live("moves", params, left, (answer) => [
     table(
       answer.rows,

@@ -1,6 +1,6 @@
 // The page about transactions, and the open transaction of a partition.
-import { choice, el, field, link, pager, search, table } from "./elements.js";
-import { count } from "./format.js";
+import { choice, el, field, heading, link, pager, search, table } from "./elements.js";
+import { count, duration } from "./format.js";
 import { live } from "./requests.js";
 
 /** @import { Page } from "./requests.js" */
@@ -9,7 +9,7 @@ const KINDS = { "": "open transactions", all: "all transactional ids" };
 
 /** @type {Page} */
 export const transactions = (params, left) => [
-  el("h1", {}, "Transactions"),
+  heading("Transactions"),
   search("transactions", {}, field("Transactional id", "filter", params), choice("Show", "show", params, KINDS)),
   live("transactions", params, left, (answer) => [
     table(
@@ -17,8 +17,8 @@ export const transactions = (params, left) => [
       {
         "Transactional id": (one) => one.transactionalId,
         State: (one) => one.state,
-        "#Open for": (one) => seconds(one.ageMs),
-        "#Timeout": (one) => seconds(one.timeoutMs),
+        "#Open for": (one) => duration(one.ageMs),
+        "#Timeout": (one) => duration(one.timeoutMs),
         Partitions: partitions,
         Groups: (one) => el("span", {}, ...one.groups.flatMap((group) => [link(group, "group", { group }), " "])),
         Coordinator: (one) => `Broker ${one.coordinator}`,
@@ -28,11 +28,6 @@ export const transactions = (params, left) => [
     pager(answer, "transactions", params),
   ]),
 ];
-
-/** @param {number | null} ms */
-function seconds(ms) {
-  return ms === null ? "–" : `${count(ms / 1000)} s`;
-}
 
 /** @param {Transaction} transaction */
 function partitions({ partitions: shown, partitionCount }) {
@@ -50,5 +45,5 @@ export function openTransaction({ transaction, lastStableOffset, highWatermark }
   if (transaction === null) return lastStableOffset === highWatermark ? "–" : `from offset ${count(lastStableOffset)}`;
   const id = transaction.transactionalId;
   const name = id === null ? `Producer ${transaction.producerId}` : link(id, "transactions", { filter: id });
-  return el("span", {}, name, ` from offset ${count(transaction.firstOffset)}, for ${seconds(transaction.ageMs)}`);
+  return el("span", {}, name, ` from offset ${count(transaction.firstOffset)}, for ${duration(transaction.ageMs)}`);
 }

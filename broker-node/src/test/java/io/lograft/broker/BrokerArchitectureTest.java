@@ -510,7 +510,7 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule REPORTS_KNOW_ONLY_THE_SDK =
-            mayUseOnly("report", "io.lograft.client", "com.google.gson.stream");
+            mayUseOnly("report", "io.lograft.client", "io.lograft.client.group", "io.lograft.access", "com.google.gson.stream");
 
     @ArchTest
     static final ArchRule SCHEMAS = mayUseOnly(

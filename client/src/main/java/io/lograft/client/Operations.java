@@ -3,15 +3,19 @@ package io.lograft.client;
 import io.lograft.model.Problem;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
+import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
+import io.lograft.proto.v1.HistoryServiceGrpc;
 import io.lograft.proto.v1.LeaderLoad;
 import io.lograft.proto.v1.ListEventsRequest;
+import io.lograft.proto.v1.ListLagsRequest;
 import io.lograft.proto.v1.ListProblemsRequest;
 import io.lograft.proto.v1.OperationsServiceGrpc;
 import io.lograft.proto.v1.SaveMetadataRequest;
 import io.lograft.proto.v1.UpgradeMetadataRequest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -118,6 +122,40 @@ public final class Operations {
                             load.getFetchedBytesRate()));
         }
         return new ClusterLoad(partitions, List.copyOf(reply.getSilentBrokersList()));
+    }
+
+    /**
+     * Rates, latency and lag over the last hour: of a topic, of a group, or, if both are empty, of the brokers and of
+     * the groups that were furthest behind.
+     */
+    public ClusterHistory history(String topic, String groupId) {
+        return ClusterHistory.of(calls.ask(
+                HistoryServiceGrpc.getDescribeHistoryMethod(),
+                DescribeHistoryRequest.newBuilder()
+                        .setTopic(topic)
+                        .setGroupId(groupId)
+                        .build()));
+    }
+
+    /**
+     * The lag of groups by topic, as the coordinators sample it every ten seconds.
+     *
+     * @param topic empty for all
+     * @param groupIds none for all
+     */
+    public List<ClusterHistory.Lag> lags(String topic, Collection<String> groupIds) {
+        ListLagsRequest request = ListLagsRequest.newBuilder()
+                .setTopic(topic)
+                .addAllGroupIds(groupIds)
+                .build();
+        return calls.ask(HistoryServiceGrpc.getListLagsMethod(), request).getLagsList().stream()
+                .map(lag -> new ClusterHistory.Lag(
+                        lag.getGroupId(),
+                        lag.getTopic(),
+                        lag.getMemberCount(),
+                        lag.getRecords(),
+                        Duration.ofMillis(lag.getAgeMs())))
+                .toList();
     }
 
     /** All settings of a topic, by name. Values from a file are those of the broker that answers. */

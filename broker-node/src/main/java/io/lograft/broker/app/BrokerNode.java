@@ -196,7 +196,10 @@ public final class BrokerNode implements AutoCloseable {
         console = new ConsoleHandler(
                 new ConsoleAccess(
                         config.operations().hasConsole(),
-                        config.network().http().host()),
+                        config.network().http().host(),
+                        config.network().advertised().host(),
+                        config.operations().consoleHosts(),
+                        config.operations().takesRemoteChanges()),
                 security.visitors(),
                 ownClients,
                 readBudget,
@@ -213,6 +216,7 @@ public final class BrokerNode implements AutoCloseable {
                                 logService,
                                 insight.service(),
                                 insight.diagnostics(),
+                                insight.historyService(),
                                 security.service(session::submit))),
                 member.peers(),
                 metrics,

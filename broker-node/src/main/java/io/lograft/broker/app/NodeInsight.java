@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.DiagnosticsServiceApi;
+import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LeaderQuestions;
 import io.lograft.broker.api.operations.OperationsServiceApi;
 import io.lograft.broker.api.operations.PeerCalls;
@@ -21,6 +22,7 @@ import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.GroupLags;
+import io.lograft.broker.monitoring.HistoryRecorder;
 import io.lograft.broker.monitoring.Journal;
 import io.lograft.broker.monitoring.TopicTraffic;
 import io.lograft.broker.monitoring.TransactionBacklog;
@@ -57,6 +59,9 @@ final class NodeInsight implements AutoCloseable {
     private final OperationsServiceApi service;
     private final Gatekeeper gatekeeper;
     private final DiagnosticsServiceApi diagnostics;
+    private final HistoryRecorder history = new HistoryRecorder(clock.wallMs());
+    private final HistorySampling sampling = new HistorySampling(this::sampleHistory);
+    private final HistoryServiceApi historyService;
 
     NodeInsight(
             NodeServices.Parts parts,
@@ -88,6 +93,7 @@ final class NodeInsight implements AutoCloseable {
                 () -> scrape(HttpEndpoints.Detail.TOPICS),
                 new ThreadPerTask("report", fatal));
         diagnostics = new DiagnosticsServiceApi(state, gatekeeper.clients(), report::gather, peers, worker);
+        historyService = new HistoryServiceApi(state, history, peers, worker);
         metrics.register(Metric.OLDEST_PROBLEM, () -> journal.oldestProblemMs(clock.wallMs()) / 1_000.0);
         metrics.register(Metric.MISSING_VOTERS, () -> voterShortage().missingCount());
         metrics.register(
@@ -120,6 +126,7 @@ final class NodeInsight implements AutoCloseable {
             journal.look(session.image(), session.controller(), clock.wallMs());
             journal.lookAtVoters(voterShortage(), clock.wallMs());
             traffic.sample(session.image(), clock.nowMs());
+            sampling.look(clock.wallMs());
             announcer.announce();
         });
     }
@@ -137,11 +144,7 @@ final class NodeInsight implements AutoCloseable {
         ClusterImage image = parts.session().image();
         CompletableFuture<TransactionBacklog> backlog =
                 TransactionBacklog.of(parts.registry().all());
-        // Without a controller no leader confirms its offsets, and the scrape that tells so must not wait for them.
-        List<GroupStanding> groups = parts.session().controller().isPresent()
-                ? parts.coordinators().standings(GROUPS_MS_MAX).join()
-                : List.of();
-        String lags = GroupLags.metrics(groups, image, leaders);
+        String lags = GroupLags.metrics(standings(), image, leaders);
         return metrics.scrape()
                 + gatekeeper.requests().metrics()
                 + gatekeeper.clients().metrics()
@@ -149,6 +152,24 @@ final class NodeInsight implements AutoCloseable {
                 + queues.metrics().join()
                 + backlog.join().metrics(clock.wallMs())
                 + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
+    }
+
+    private void sampleHistory(long wallMs) {
+        ClusterImage image = parts.session().image();
+        history.recordTraffic(wallMs, traffic.sums(image));
+        history.recordLatency(wallMs, metrics.commitMs(0.5), metrics.commitMs(0.99));
+        history.recordLags(wallMs, GroupLags.of(standings(), image, leaders));
+    }
+
+    /** Without a controller no leader confirms its offsets, and the scrape that tells so must not wait for them. */
+    private List<GroupStanding> standings() {
+        return parts.session().controller().isPresent()
+                ? parts.coordinators().standings(GROUPS_MS_MAX).join()
+                : List.of();
+    }
+
+    BindableService historyService() {
+        return historyService;
     }
 
     @Override

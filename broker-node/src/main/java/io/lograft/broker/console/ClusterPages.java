@@ -12,6 +12,9 @@ import java.util.Map;
 
 /** The JSON of the pages about the cluster as a whole, a broker, and events. */
 record ClusterPages(Admin admin, Query query) {
+    ClusterPages(Visit visit) {
+        this(visit.admin(), visit.query());
+    }
 
     Map<String, Object> cluster() {
         HealthReport health = HealthReport.ask(admin);
@@ -29,6 +32,11 @@ record ClusterPages(Admin admin, Query query) {
                                 .reduce(Operations.Load.NONE, Operations.Load::plus)),
                 "silentBrokers", load.silentBrokers(),
                 "brokers", cluster.brokers().stream().map(ClusterJson::broker).toList());
+    }
+
+    /** For the mark that every page has. */
+    Map<String, Object> health() {
+        return Json.object("troubles", HealthReport.ask(admin).troubles(Instant.now()));
     }
 
     Map<String, Object> broker() {

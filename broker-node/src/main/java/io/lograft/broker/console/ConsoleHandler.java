@@ -12,7 +12,6 @@ import io.lograft.broker.http.Visitors;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.report.Json;
-import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,35 +27,14 @@ import java.util.regex.Pattern;
 
 /** Serves the console's files and its JSON below {@code /api/}. Blocks; safe for use by several threads. */
 public final class ConsoleHandler implements AutoCloseable {
-    private static final String WHO_CHANGES =
-            "changes are allowed only from a browser on the broker's machine, or after signing in";
     private static final Duration TURN_WAIT_MAX = Duration.ofSeconds(10);
 
-    private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|js|css|svg)");
+    private static final Pattern FILE = Pattern.compile("/[a-z-]+\\.(html|js|css|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
     /** Only our own files, and no way for a script to turn a text into markup. */
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
-
-    /** A request below {@code /api/} with its sender, on whose behalf the pages call the cluster. */
-    private record Visit(WebRequest request, Query query, Caller caller, Lograft cluster) {
-        ClusterPages brokers() {
-            return new ClusterPages(cluster.admin(), query);
-        }
-
-        TopicPages topics() {
-            return new TopicPages(cluster.admin(), caller.gatekeeper().image(), caller, query);
-        }
-
-        GroupPages groups() {
-            return new GroupPages(cluster.admin().groups(), caller, query);
-        }
-
-        TransactionPages transactions() {
-            return new TransactionPages(cluster.admin().transactions(), query);
-        }
-    }
 
     private final ConsoleAccess access;
     private final Visitors visitors;
@@ -82,23 +60,13 @@ public final class ConsoleHandler implements AutoCloseable {
             routes.otherwise(request -> WebResponse.line(404, "the console is off: console.enable=false"));
             return;
         }
-        routes.get("/api/cluster", page(requests, visit -> visit.brokers().cluster()))
-                .get("/api/broker", page(requests, visit -> visit.brokers().broker()))
-                .get("/api/events", page(requests, visit -> visit.brokers().events()))
-                .get("/api/topics", page(requests, visit -> visit.topics().topics()))
-                .get("/api/topic", page(requests, visit -> visit.topics().topic()))
-                .get("/api/moves", page(requests, visit -> visit.topics().moves()))
-                .get("/api/records", page(searches, this::search))
-                .get("/api/groups", page(requests, visit -> visit.groups().list()))
-                .get("/api/group", page(requests, visit -> visit.groups().group()))
-                .get(
-                        "/api/transactions",
-                        page(requests, visit -> visit.transactions().list()))
-                .get("/api/reset-plan", page(requests, visit -> visit.groups().resetPlan()))
-                .add(
-                        "POST",
-                        "/api/reset",
-                        page(requests, visit -> visit.groups().reset()))
+        ConsoleApi api = new ConsoleApi();
+        api.views.forEach((path, view) -> routes.get("/api/" + path, page(requests, view)));
+        api.changes.forEach((path, change) -> routes.add(
+                "POST",
+                "/api/" + path,
+                page(requests, visit -> ConsoleAudit.recording(visit, () -> change.apply(visit)))));
+        routes.get("/api/records", page(searches, this::search))
                 .get("/api/access", guarded(this::describeAccess))
                 .add("POST", "/api/sign-in", guarded(this::signIn))
                 .add("POST", "/api/sign-out", guarded(this::signOut))
@@ -113,6 +81,7 @@ public final class ConsoleHandler implements AutoCloseable {
                 .orElseGet(() -> orRefusal(handler, request))
                 .with("Content-Security-Policy", POLICY)
                 .with("X-Content-Type-Options", "nosniff")
+                .with("Cross-Origin-Resource-Policy", "same-origin")
                 .with("Cache-Control", "no-store");
     }
 
@@ -122,12 +91,17 @@ public final class ConsoleHandler implements AutoCloseable {
                     WebResponse.line(403, "the console needs TLS: https://" + ConsoleAccess.host(request) + "/"));
         }
         if (!access.mayRead(request)) {
-            return Optional.of(
-                    WebResponse.line(403, "this listener serves only this machine; use localhost or its IP address"));
+            return Optional.of(WebResponse.line(
+                    403,
+                    "the console does not answer to the name '" + ConsoleAccess.name(request)
+                            + "'; use localhost or the broker's IP address, or add the name to console.allowed.hosts"));
+        }
+        if (request.path().startsWith("/api/") && ConsoleAccess.isFromOtherPage(request)) {
+            return Optional.of(WebResponse.line(403, "the console does not answer the pages of other sites"));
         }
         return request.isRead() || access.isFromConsole(request)
                 ? Optional.empty()
-                : Optional.of(WebResponse.line(403, WHO_CHANGES));
+                : Optional.of(WebResponse.line(403, ConsoleAccess.WHO_CHANGES));
     }
 
     private static WebResponse orRefusal(Routes.Handler handler, WebRequest request) {
@@ -146,12 +120,16 @@ public final class ConsoleHandler implements AutoCloseable {
     private Routes.Handler page(ConsoleTurns turns, Function<Visit, Object> document) {
         return guarded(request -> {
             Caller caller = visitors.caller(request);
-            if (!request.isRead() && !mayChange(caller.identity(), request)) {
-                return WebResponse.line(403, WHO_CHANGES);
+            boolean mayChange = mayChange(caller.identity(), request);
+            if (!request.isRead() && !mayChange) {
+                return WebResponse.line(403, ConsoleAccess.WHO_CHANGES);
             }
             Tenant user = Tenant.of(caller.identity());
-            Supplier<WebResponse> work = () -> json(document.apply(
-                    new Visit(request, Query.parse(request.query()), caller, clients.of(caller.identity()))));
+            Supplier<WebResponse> work = () -> json(document.apply(new Visit(
+                    Query.parse(request.query() + "&" + request.body()),
+                    caller,
+                    clients.of(caller.identity()),
+                    mayChange)));
             // The turn ends before the response is sent, so a user who does not read holds up no other one.
             return turns.run(user, () -> unread.counted(user, work))
                     .orElseGet(() ->

@@ -13,7 +13,7 @@ import java.util.function.Function;
 record Query(Map<String, String> values) {
     private static final int PAGE_ROWS = 50;
 
-    /** Parses the part of a URL behind the question mark. */
+    /** Parses the part of a URL behind the question mark, or the body of a form. */
     static Query parse(String raw) {
         Map<String, String> values = new HashMap<>();
         for (String pair : raw.split("&", -1)) {
@@ -30,6 +30,37 @@ record Query(Map<String, String> values) {
     /** Empty where it is missing. */
     String text(String name) {
         return values.getOrDefault(name, "");
+    }
+
+    String required(String name) {
+        if (text(name).isBlank()) {
+            throw new IllegalArgumentException(name + " is missing");
+        }
+        return text(name);
+    }
+
+    /** A number of things, from 1 on. */
+    int count(String name, int otherwise) {
+        long count = number(name, 1);
+        if (count < 1 || count > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(name + " is " + count + ", not between 1 and " + Integer.MAX_VALUE);
+        }
+        return text(name).isEmpty() ? otherwise : (int) count;
+    }
+
+    /** Lines such as {@code name=value}. Empty lines are ignored. */
+    List<Map.Entry<String, String>> pairs(String name) {
+        return text(name)
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> {
+                    int equals = line.indexOf('=');
+                    if (equals < 1) {
+                        throw new IllegalArgumentException(name + " has the line '" + line + "', not name=value");
+                    }
+                    return Map.entry(line.substring(0, equals).strip(), line.substring(equals + 1));
+                })
+                .toList();
     }
 
     long number(String name) {

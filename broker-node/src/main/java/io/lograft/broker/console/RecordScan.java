@@ -44,6 +44,9 @@ final class RecordScan {
     private final Query query;
     private final ReadMemory memory;
     private final RecordFilter filter;
+    /** The page asks for one record, with as much of it as can be shown. */
+    private final boolean isAlone;
+
     private final Map<TopicPartition, TopicDescription.Log> logs = new TreeMap<>();
     private final Map<TopicPartition, Long> next = new TreeMap<>();
     private final List<Map<String, Object>> hits = new ArrayList<>();
@@ -55,6 +58,7 @@ final class RecordScan {
         this.cluster = cluster;
         this.query = query;
         this.filter = RecordFilter.of(query);
+        this.isAlone = query.text("alone").equals("true");
     }
 
     Map<String, Object> run() {
@@ -140,7 +144,7 @@ final class RecordScan {
         open.forEach(partition -> consumer.seek(partition, next.get(partition)));
         long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
         while (!open.isEmpty()
-                && hits.size() < HITS_MAX
+                && hits.size() < (isAlone ? 1 : HITS_MAX)
                 && bytesRead < BYTES_MAX
                 && System.nanoTime() - deadlineNs < 0) {
             List<ConsumerRecord> records = consumer.poll(Duration.ofMillis(100));
@@ -161,7 +165,7 @@ final class RecordScan {
         recordsRead++;
         bytesRead += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
         if (filter.admits(record)) {
-            hits.add(ShownRecord.json(record));
+            hits.add(ShownRecord.json(record, isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST));
         }
     }
 

@@ -15,28 +15,32 @@ import java.util.Map;
  * Pure.
  */
 final class ShownRecord {
-    private static final int VALUE_BYTES_MAX = 16 << 10;
-    private static final int OTHER_BYTES_MAX = 256;
-    private static final int HEADERS_MAX = 30;
+    /** How many bytes of each part are shown, and how many headers. */
+    record Limits(int keyBytes, int valueBytes, int headerBytes, int headers) {
+        /** A key of Kafka Connect carries its schema, so it needs room. */
+        static final Limits IN_LIST = new Limits(2 << 10, 16 << 10, 256, 30);
+
+        static final Limits ALONE = new Limits(64 << 10, 1 << 20, 16 << 10, 100);
+    }
 
     private ShownRecord() {}
 
-    static Map<String, Object> json(ConsumerRecord record) {
+    static Map<String, Object> json(ConsumerRecord record, Limits limits) {
         List<RecordHeader> all = record.headers();
         List<Map<String, Object>> headers = all.stream()
-                .limit(HEADERS_MAX)
+                .limit(limits.headers())
                 .map(header -> Json.object(
                         "key",
-                        bytes(StandardCharsets.UTF_8.encode(header.key()), OTHER_BYTES_MAX),
+                        bytes(StandardCharsets.UTF_8.encode(header.key()), limits.headerBytes()),
                         "value",
-                        bytes(header.value() == null ? null : ByteBuffer.wrap(header.value()), OTHER_BYTES_MAX)))
+                        bytes(header.value() == null ? null : ByteBuffer.wrap(header.value()), limits.headerBytes())))
                 .toList();
         return Json.object(
                 "partition", record.partition(),
                 "offset", record.offset(),
                 "timestampMs", record.timestampMs(),
-                "key", bytes(record.keyBuffer(), OTHER_BYTES_MAX),
-                "value", bytes(record.valueBuffer(), VALUE_BYTES_MAX),
+                "key", bytes(record.keyBuffer(), limits.keyBytes()),
+                "value", bytes(record.valueBuffer(), limits.valueBytes()),
                 "headers", headers,
                 "headerCount", all.size());
     }

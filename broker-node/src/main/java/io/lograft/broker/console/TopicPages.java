@@ -4,6 +4,8 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.Explanations;
+import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.broker.report.TransactionJson;
@@ -23,7 +25,23 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /** The JSON of the pages about topics and moves. Lists come from the broker's own image, as they may be long. */
-record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
+final class TopicPages {
+    /** Each costs questions to its leader, and they mostly have one cause. */
+    private static final int EXPLAINED_MAX = 10;
+
+    private final Visit visit;
+    private final Admin admin;
+    private final ClusterImage image;
+    private final Caller caller;
+    private final Query query;
+
+    TopicPages(Visit visit) {
+        this.visit = visit;
+        this.admin = visit.admin();
+        this.caller = visit.caller();
+        this.image = caller.gatekeeper().image();
+        this.query = visit.query();
+    }
 
     private record Listed(TopicImage topic, Operations.Load load) {}
 
@@ -54,6 +72,7 @@ record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
                         "state", state(listed.topic()),
                         "load", json(listed.load())));
         page.put("silentBrokers", load.silentBrokers());
+        page.put("denial", visit.denial());
         return page;
     }
 
@@ -70,14 +89,57 @@ record TopicPages(Admin admin, ClusterImage image, Caller caller, Query query) {
 
     Map<String, Object> topic() {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
-        Map<String, Object> page = query.page(topic.partitions(), partition -> row(topic, partition));
+        Resource resource = Resource.topic(topic.name());
+        Map<Integer, List<Finding>> findings = explain(topic);
+        Map<String, Object> page = query.page(topic.partitions(), partition -> {
+            Map<String, Object> row = row(topic, partition);
+            row.put(
+                    "findings",
+                    findings.getOrDefault(partition.number(), List.of()).stream()
+                            .map(Finding::json)
+                            .toList());
+            return row;
+        });
         page.put(
                 "settings",
                 ClusterJson.settings(
-                        caller.may(Operation.DESCRIBE_CONFIGS, Resource.topic(topic.name()))
+                        caller.may(Operation.DESCRIBE_CONFIGS, resource)
                                 ? admin.operations().topicSettings(topic.name())
                                 : List.of()));
+        page.put("state", image.topic(topic.name()).map(TopicPages::state).orElse("ok"));
+        page.put(
+                "denials",
+                Json.object(
+                        "produce", visit.denial(Operation.WRITE, resource),
+                        "configure", visit.denial(Operation.ALTER_CONFIGS, resource),
+                        "grow", visit.denial(Operation.ALTER, resource),
+                        "delete", visit.denial(Operation.DELETE, resource)));
         return page;
+    }
+
+    /** For the first partitions of this page that are in trouble. The causes are brokers, which not every user may see. */
+    private Map<Integer, List<Finding>> explain(TopicDescription topic) {
+        List<Integer> troubled = query.onPage(topic.partitions()).stream()
+                .filter(partition -> !ClusterJson.state(topic, partition).equals("ok"))
+                .limit(EXPLAINED_MAX)
+                .map(TopicDescription.Partition::number)
+                .toList();
+        if (troubled.isEmpty() || !caller.may(Operation.DESCRIBE, Resource.CLUSTER)) {
+            return Map.of();
+        }
+        try {
+            TopicDescription detailed =
+                    admin.describeReplicas(List.of(topic.name())).getFirst();
+            return new Explanations(admin)
+                    .ofPartitions(
+                            detailed,
+                            detailed.partitions().stream()
+                                    .filter(partition -> troubled.contains(partition.number()))
+                                    .toList());
+        } catch (LograftException failed) {
+            // The rest of the page is needed most while the cluster is in trouble.
+            return Map.of(troubled.getFirst(), List.of(Finding.unexplained(failed.getMessage())));
+        }
     }
 
     private Map<String, Object> row(TopicDescription topic, TopicDescription.Partition partition) {

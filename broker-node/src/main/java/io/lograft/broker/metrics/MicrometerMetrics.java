@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.stream.Stream;
 
 /** The metrics in Micrometer's registry, read in the text format of Prometheus. Safe for use by several threads. */
 public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
@@ -73,6 +74,15 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     /** Counts and times the calls of a gRPC server. */
     public ServerInterceptor grpcInterceptor() {
         return new MetricCollectingServerInterceptor(registry);
+    }
+
+    /** A published quantile of the commit time, over about the last two minutes; NaN if there was no commit. */
+    public double commitMs(double quantile) {
+        return Stream.of(commitTime.takeSnapshot().percentileValues())
+                .filter(published -> published.percentile() == quantile && published.value() > 0)
+                .mapToDouble(published -> published.value(TimeUnit.MILLISECONDS))
+                .findFirst()
+                .orElse(Double.NaN);
     }
 
     /** Everything in the text format of Prometheus. */

@@ -6,6 +6,7 @@ import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,9 @@ public final class GroupLags {
         Map<Spot, Unread> unread(Set<Spot> spots);
     }
 
+    /** The lag of a group in a topic: the sum of the records, and the age of the oldest. */
+    public record InTopic(String group, String topic, int memberCount, long records, long ageMs) {}
+
     private record Lag(long records, long ageMs) {
         Lag plus(Lag other) {
             return new Lag(records + other.records, Math.max(ageMs, other.ageMs));
@@ -37,19 +41,29 @@ public final class GroupLags {
 
     private GroupLags() {}
 
-    /** In the text format of Prometheus. A partition whose leader does not answer adds nothing. */
+    /** In the text format of Prometheus. */
     public static String metrics(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
+        MetricFamily members = new MetricFamily(Metric.GROUP_MEMBERS);
+        MetricFamily records = new MetricFamily(Metric.GROUP_LAG_RECORDS);
+        MetricFamily time = new MetricFamily(Metric.GROUP_LAG_TIME);
+        groups.forEach(group -> members.add(group.memberCount(), group.groupId()));
+        for (InTopic lag : of(groups, image, leaders)) {
+            records.add(lag.records(), lag.group(), lag.topic());
+            time.add(lag.ageMs() / 1_000.0, lag.group(), lag.topic());
+        }
+        return members.text() + records.text() + time.text();
+    }
+
+    /** A partition whose leader does not answer adds nothing. */
+    public static List<InTopic> of(List<GroupStanding> groups, ClusterImage image, Leaders leaders) {
         Set<Spot> spots = groups.stream().flatMap(GroupLags::spots).collect(Collectors.toCollection(HashSet::new));
         Map<PartitionId, Long> ends =
                 leaders.ends(spots.stream().map(Spot::partition).collect(Collectors.toSet()));
         spots.removeIf(spot -> spot.offset() >= ends.getOrDefault(spot.partition(), 0L));
         Map<Spot, Unread> unread = leaders.unread(spots);
 
-        MetricFamily members = new MetricFamily(Metric.GROUP_MEMBERS);
-        MetricFamily records = new MetricFamily(Metric.GROUP_LAG_RECORDS);
-        MetricFamily time = new MetricFamily(Metric.GROUP_LAG_TIME);
+        List<InTopic> found = new ArrayList<>();
         for (GroupStanding group : groups) {
-            members.add(group.memberCount(), group.groupId());
             Map<TopicId, Lag> lags = new HashMap<>();
             spots(group)
                     .filter(spot ->
@@ -61,12 +75,11 @@ public final class GroupLags {
                                 new Lag(Math.max(0, ends.get(spot.partition()) - next.offset()), next.ageMs()),
                                 Lag::plus);
                     });
-            lags.forEach((id, lag) -> image.topic(id).ifPresent(topic -> {
-                records.add(lag.records(), group.groupId(), topic.name());
-                time.add(lag.ageMs() / 1_000.0, group.groupId(), topic.name());
-            }));
+            lags.forEach((id, lag) -> image.topic(id)
+                    .ifPresent(topic -> found.add(new InTopic(
+                            group.groupId(), topic.name(), group.memberCount(), lag.records(), lag.ageMs()))));
         }
-        return members.text() + records.text() + time.text();
+        return found;
     }
 
     private static Stream<Spot> spots(GroupStanding group) {

@@ -38,6 +38,13 @@ public final class TopicTraffic {
         sums.keySet().removeIf(topic -> image.topic(topic).isEmpty());
     }
 
+    /** The amounts since this broker's start, by the name of each topic that had any. */
+    public Map<String, Traffic.Flow> sums(ClusterImage image) {
+        Map<String, Traffic.Flow> byName = new HashMap<>();
+        sums.forEach((id, sum) -> image.topic(id).ifPresent(topic -> byName.put(topic.name(), sum)));
+        return byName;
+    }
+
     /** The metrics of the topics that have a replica here, in the text format of Prometheus. */
     public String metrics(ClusterImage image) {
         Map<TopicId, Long> sizes = new HashMap<>();

@@ -21,6 +21,11 @@ public record Finding(String what, String next, List<TopicPartition> partitions)
         return new Finding(what, "");
     }
 
+    /** Stands in for the findings if the cluster does not answer the questions for them. */
+    public static Finding unexplained(String cause) {
+        return new Finding("cannot be explained now: " + cause, "lograft cluster health");
+    }
+
     public Map<String, Object> json() {
         return Json.object("what", what, "next", next.isEmpty() ? null : next);
     }

@@ -31,7 +31,9 @@ record TransactionFindings(Instant now) {
     /** {@code open} is the transaction in the first of these partitions. */
     Finding ofGroup(List<TopicPartition> partitions, InPartition open, Optional<TransactionDescription> known) {
         return new Finding(
-                "gets no newer committed records in " + Amount.some(partitions) + ": " + openFor(open), advice(known));
+                "gets no newer committed records in " + Amount.some(partitions) + ": " + openFor(open),
+                advice(known),
+                partitions);
     }
 
     Finding ofPending(InGroup pending, Optional<TransactionDescription> known) {

@@ -25,7 +25,7 @@ class ConsoleAccessTest {
             """)
     void onlyABrowserOnThisMachineChangesSomething(
             String listener, String client, String server, String host, boolean reads, boolean changes) {
-        ConsoleAccess access = new ConsoleAccess(true, listener);
+        ConsoleAccess access = new ConsoleAccess(true, listener, "broker.test", List.of(), false);
         WebRequest.Link link =
                 new WebRequest.Link(InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty());
         WebRequest visit = new WebRequest("GET", "/", "", Map.of("host", List.of(host)), "", link);

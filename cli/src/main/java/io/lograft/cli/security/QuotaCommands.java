@@ -1,11 +1,9 @@
 package io.lograft.cli.security;
 
-import io.lograft.access.Names;
 import io.lograft.access.Quota;
-import io.lograft.broker.report.Json;
+import io.lograft.broker.report.AccessJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.NounCommand;
-import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -34,11 +32,7 @@ final class QuotaCommands extends NounCommand {
             if (user.isEmpty() && clientId.isEmpty()) {
                 throw new IllegalArgumentException("give --user, --client-id or both");
             }
-            return new Quota.Owner(part(Names.user(user)), part(clientId));
-        }
-
-        private static String part(String written) {
-            return written.equals(Names.ANY) ? Quota.Owner.EACH : written;
+            return AccessJson.quotaOwner(user, clientId);
         }
     }
 
@@ -92,24 +86,7 @@ final class QuotaCommands extends NounCommand {
     static final class Listing extends SecurityVerb {
         @Override
         void run(CliContext context) {
-            list(
-                    stored(Quota.class).stream()
-                            .map(quota -> Json.object(
-                                    "user",
-                                    quota.owner().user(),
-                                    "clientId",
-                                    quota.owner().clientId(),
-                                    "quota",
-                                    quota.kind().word(),
-                                    "value",
-                                    new BigDecimal(BigDecimal.valueOf(quota.value())
-                                            .stripTrailingZeros()
-                                            .toPlainString())))
-                            .toList(),
-                    "USER",
-                    "CLIENT ID",
-                    "QUOTA",
-                    "VALUE");
+            list(stored(Quota.class).stream().map(AccessJson::quota).toList(), "USER", "CLIENT ID", "QUOTA", "VALUE");
         }
     }
 }

@@ -4,6 +4,7 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.report.AccessJson;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
@@ -124,17 +125,7 @@ final class RightCommands {
             list(
                     stored(AccessRule.class).stream()
                             .filter(rule -> who == null || rule.principal().equals(Names.principal(who)))
-                            .map(rule -> Json.object(
-                                    "principal",
-                                    rule.principal(),
-                                    "permission",
-                                    rule.isDeny() ? "deny" : "allow",
-                                    "operation",
-                                    rule.operation().word(),
-                                    "resource",
-                                    rule.resources(),
-                                    "host",
-                                    rule.host()))
+                            .map(AccessJson::rule)
                             .toList(),
                     "PRINCIPAL",
                     "PERMISSION",

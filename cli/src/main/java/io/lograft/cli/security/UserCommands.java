@@ -1,13 +1,9 @@
 package io.lograft.cli.security;
 
 import io.lograft.access.AccessEntry;
-import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
 import io.lograft.access.Names;
-import io.lograft.access.Quota;
-import io.lograft.access.RoleMember;
-import io.lograft.access.StoredPassword;
-import io.lograft.broker.report.Json;
+import io.lograft.broker.report.AccessJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.NounCommand;
@@ -15,12 +11,7 @@ import io.lograft.client.tls.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,18 +24,6 @@ import picocli.CommandLine.Parameters;
         description = "Add, remove and list users.",
         subcommands = {UserCommands.Add.class, UserCommands.Remove.class, UserCommands.Listing.class})
 final class UserCommands extends NounCommand {
-    /** The one user whom an entry is about, if any. */
-    private static Optional<String> userOf(AccessEntry entry) {
-        String user = switch (entry) {
-            case AccessRule rule -> rule.principal().startsWith(Names.USER) ? Names.user(rule.principal()) : "";
-            case StoredPassword password -> password.user();
-            case RoleMember member -> member.user();
-            case Quota quota -> quota.owner().user();
-            case BlockedUser blocked -> blocked.user();
-        };
-        return Set.of("", Names.ANY, Quota.Owner.EACH).contains(user) ? Optional.empty() : Optional.of(user);
-    }
-
     @Command(
             name = "add",
             description = {
@@ -158,9 +137,7 @@ final class UserCommands extends NounCommand {
 
         @Override
         void run(CliContext context) {
-            List<AccessEntry> theirs = access().entries().stream()
-                    .filter(entry -> userOf(entry).equals(Optional.of(Names.user(name))) && !isRestriction(entry))
-                    .toList();
+            List<AccessEntry> theirs = AccessJson.lostBy(Names.user(name), access().entries());
             if (theirs.isEmpty()) {
                 throw new CliFailure(
                         "INVALID_REQUEST",
@@ -168,11 +145,6 @@ final class UserCommands extends NounCommand {
             }
             access().alter(List.of(), theirs);
             tell("removed", theirs);
-        }
-
-        /** Restrictions stay, or a removed user with a certificate could do more than before. */
-        private static boolean isRestriction(AccessEntry entry) {
-            return entry instanceof BlockedUser || (entry instanceof AccessRule rule && rule.isDeny());
         }
     }
 
@@ -183,31 +155,7 @@ final class UserCommands extends NounCommand {
     static final class Listing extends SecurityVerb {
         @Override
         void run(CliContext context) {
-            Map<String, List<AccessEntry>> byUser = new TreeMap<>();
-            for (AccessEntry entry : access().entries()) {
-                userOf(entry)
-                        .ifPresent(user -> byUser.computeIfAbsent(user, none -> new ArrayList<>())
-                                .add(entry));
-            }
-            List<Map<String, Object>> rows = new ArrayList<>();
-            byUser.forEach((user, theirs) -> rows.add(Json.object(
-                    "user",
-                    user,
-                    "mechanisms",
-                    only(StoredPassword.class, theirs)
-                            .map(password -> password.scram().mechanism())
-                            .toList(),
-                    "roles",
-                    only(RoleMember.class, theirs).map(RoleMember::role).toList(),
-                    "ruleCount",
-                    only(AccessRule.class, theirs).count(),
-                    "blocked",
-                    only(BlockedUser.class, theirs).findAny().isPresent())));
-            list(rows, "USER", "PASSWORD", "ROLES", "RULES", "BLOCKED");
-        }
-
-        private static <E> Stream<E> only(Class<E> kind, List<AccessEntry> entries) {
-            return entries.stream().filter(kind::isInstance).map(kind::cast);
+            list(AccessJson.users(access().entries()), "USER", "PASSWORD", "ROLES", "RULES", "BLOCKED");
         }
     }
 

@@ -11,6 +11,8 @@ import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.CommitOffsetsResponse;
 import io.lograft.proto.v1.DeleteGroupsRequest;
 import io.lograft.proto.v1.DeleteGroupsResponse;
+import io.lograft.proto.v1.DeleteOffsetsRequest;
+import io.lograft.proto.v1.DeleteOffsetsResponse;
 import io.lograft.proto.v1.DescribeGroupsRequest;
 import io.lograft.proto.v1.DescribeGroupsResponse;
 import io.lograft.proto.v1.FetchOffsetsRequest;
@@ -18,6 +20,8 @@ import io.lograft.proto.v1.FetchOffsetsResponse;
 import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.ListGroupsRequest;
 import io.lograft.proto.v1.ListGroupsResponse;
+import io.lograft.proto.v1.TopicPartitions;
+import io.lograft.wire.WireBytes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * An operator's calls about consumer groups. Finds their coordinators by itself; a call that fails for a passing reason
@@ -309,6 +314,29 @@ public final class Groups {
                 .coordinator(groupId, question, timeoutMs)
                 .thenApply(Groups::answer)
                 .thenApply(answer -> null);
+    }
+
+    /**
+     * Deletes a group's committed offsets in these partitions. Throws for a topic that a member subscribes to; the
+     * offsets in other topics are deleted all the same.
+     */
+    public void deleteOffsets(String groupId, Collection<TopicPartition> partitions) {
+        join(view().thenCompose(view -> {
+                    DeleteOffsetsRequest.Builder request =
+                            DeleteOffsetsRequest.newBuilder().setGroupId(groupId);
+                    partitions.stream()
+                            .collect(Collectors.groupingBy(partition ->
+                                    GroupProgress.topic(view, partition).id()))
+                            .forEach((topic, its) -> request.addPartitions(TopicPartitions.newBuilder()
+                                    .setTopicId(WireBytes.topicId(topic))
+                                    .addAllPartitions(its.stream()
+                                            .map(TopicPartition::partition)
+                                            .toList())));
+                    Calls.Question<DeleteOffsetsRequest, DeleteOffsetsResponse> question = new Calls.Question<>(
+                            GroupServiceGrpc.getDeleteOffsetsMethod(), request.build(), answer -> null);
+                    return session.groups().coordinator(groupId, question, timeoutMs);
+                })
+                .thenApply(Groups::answer));
     }
 
     private CompletableFuture<ClusterView> view() {

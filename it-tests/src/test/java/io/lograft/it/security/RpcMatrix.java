@@ -45,7 +45,7 @@ abstract class RpcMatrix {
     private static final List<Matrix.Row> ROWS = Matrix.Row.of("""
             Check | anybody
             ServerReflectionInfo | | list_services: ""
-            Watch AllocateProducerId DescribeCluster ListTransactions
+            Watch AllocateProducerId DescribeCluster ListTransactions DescribeHistory ListLags
             Produce | write matrix | batches { topic_id: ID }
             AppendAtOffset | write matrix, alter matrix | topic_id: ID
             Fetch | read matrix | assign { topic_id: ID offset: -1 } credit_bytes: 100
@@ -69,6 +69,7 @@ abstract class RpcMatrix {
             ListGroups | describe cluster | | matrix-group
             DescribeGroups | describe group:g | group_ids: "g"
             DeleteGroups | delete group:g | group_ids: "g"
+            DeleteOffsets | delete group:g, read matrix | group_id: "g" partitions { topic_id: ID partitions: 0 }
             Produce | write matrix, write transactional-id:t | batches { topic_id: ID transactional_id: "t" }
             FindTransactionCoordinator DescribeTransaction | describe transactional-id:t | transactional_id: "t"
             InitTransactions | write transactional-id:t | transactional_id: "t"

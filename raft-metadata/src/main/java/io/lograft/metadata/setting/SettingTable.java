@@ -863,6 +863,17 @@ public final class SettingTable {
             .described("The files with which the broker signs in at the schema registry. Each is optional: ca.crt, user"
                     + " and password, token, tls.crt and tls.key.");
 
+    public static final Setting<String> CONSOLE_HOSTS = broker(
+                    OPERATIONS, "console.allowed.hosts", list("host names without ports, several with commas, or *"))
+            .described("Further names under which browsers may open the console without TLS. Other public names are"
+                    + " refused, which stops DNS rebinding.");
+
+    public static final Setting<Boolean> CONSOLE_TAKES_REMOTE_CHANGES = broker(
+                    OPERATIONS, "console.remote.changes.enable", flag())
+            .byDefault(false)
+            .described("If true, browsers on other machines may make changes in the console without signing in. That"
+                    + " includes the host of a container. It has no effect with security.mode=required.");
+
     // ---- Security
 
     public static final Setting<String> SECURITY_DIR = broker(SECURITY, "security.dir", text("a directory"))

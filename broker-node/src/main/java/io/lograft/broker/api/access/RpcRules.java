@@ -9,6 +9,7 @@ import static io.lograft.access.Operation.READ;
 import static io.lograft.access.Operation.WRITE;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Mutations;
@@ -20,6 +21,7 @@ import io.lograft.proto.v1.AlterTopicRequest;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.DeleteOffsetsRequest;
 import io.lograft.proto.v1.DescribeTransactionRequest;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.FetchOffsetsRequest;
@@ -27,6 +29,7 @@ import io.lograft.proto.v1.FetchServiceGrpc;
 import io.lograft.proto.v1.FindCoordinatorRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.HeartbeatRequest;
+import io.lograft.proto.v1.HistoryServiceGrpc;
 import io.lograft.proto.v1.InitTransactionsRequest;
 import io.lograft.proto.v1.JoinGroupRequest;
 import io.lograft.proto.v1.LastSequencesRequest;
@@ -142,6 +145,11 @@ final class RpcRules {
                 .passes(BatchChecks::describeGroups)
                 .shows(Visible::groups);
         users(GroupServiceGrpc.getDeleteGroupsMethod()).passes(BatchChecks::deleteGroups);
+        users(GroupServiceGrpc.getDeleteOffsetsMethod())
+                .onGroup(Operation.DELETE, DeleteOffsetsRequest::getGroupId)
+                .checks((call, request) -> request.getPartitionsList()
+                        .forEach(topic -> BatchChecks.refusal(call, READ, topic.getTopicId())
+                                .ifPresent(Refusal::raise)));
     }
 
     private static void transactions() {
@@ -215,6 +223,9 @@ final class RpcRules {
                 .onCluster(DESCRIBE)
                 .onCluster(DESCRIBE_CONFIGS);
         users(OperationsServiceGrpc.getDescribeLoadMethod()).shows(Visible::load);
+        // The service itself leaves out what the caller may not see.
+        users(HistoryServiceGrpc.getDescribeHistoryMethod());
+        users(HistoryServiceGrpc.getListLagsMethod());
         users(OperationsServiceGrpc.getDescribeSettingsMethod())
                 .checks((call, request) -> call.demand(
                         DESCRIBE_CONFIGS,

@@ -19,6 +19,8 @@ import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatResponse;
 import io.lograft.proto.v1.DeleteGroupsRequest;
 import io.lograft.proto.v1.DeleteGroupsResponse;
+import io.lograft.proto.v1.DeleteOffsetsRequest;
+import io.lograft.proto.v1.DeleteOffsetsResponse;
 import io.lograft.proto.v1.DescribeGroupsRequest;
 import io.lograft.proto.v1.DescribeGroupsResponse;
 import io.lograft.proto.v1.FetchOffsetsRequest;
@@ -227,6 +229,26 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
                 GroupRequest.Delete::new,
                 groups ->
                         DeleteGroupsResponse.newBuilder().addAllResults(groups).build());
+    }
+
+    @Override
+    public void deleteOffsets(DeleteOffsetsRequest request, StreamObserver<DeleteOffsetsResponse> client) {
+        serve(
+                client,
+                () -> new GroupRequest.DeleteOffsets(
+                        request.getGroupId(), List.copyOf(GroupRequests.partitions(request.getPartitionsList()))),
+                (asked, gone) -> coordinators.handle(asked, gone).thenApply(GroupServiceApi::orFirstRefusal),
+                (asked, reply) -> DeleteOffsetsResponse.getDefaultInstance());
+    }
+
+    private static GroupReply orFirstRefusal(GroupReply reply) {
+        return reply instanceof GroupReply.Committed deleted
+                ? deleted.results().stream()
+                        .filter(result -> result.code() != ErrorCode.NONE)
+                        .<GroupReply>map(result -> new GroupReply.Refused(result.code(), result.message()))
+                        .findFirst()
+                        .orElse(reply)
+                : reply;
     }
 
     private <A> void each(

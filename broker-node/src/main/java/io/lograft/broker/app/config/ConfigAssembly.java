@@ -70,6 +70,10 @@ final class ConfigAssembly {
                 values.value(SettingTable.LOGGING_LEVEL),
                 values.value(SettingTable.LOGGING_FORMAT),
                 values.value(SettingTable.HAS_CONSOLE),
+                values.optional(SettingTable.CONSOLE_HOSTS).stream()
+                        .flatMap(hosts -> Stream.of(hosts.strip().split(" *, *")))
+                        .toList(),
+                values.value(SettingTable.CONSOLE_TAKES_REMOTE_CHANGES),
                 Stream.of(values.value(SettingTable.ROLES).split(" *, *"))
                         .allMatch(SettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
                 values.value(SettingTable.DELETES_TOPICS),

@@ -4,11 +4,15 @@ import io.lograft.broker.app.schema.HttpRegistry;
 import io.lograft.broker.schema.RecordDecoder;
 import java.util.Optional;
 
+import java.util.List;
+
 /**
  * The settings of this broker's place and role, and those that concern only operators.
  *
  * @param rack empty for none
  * @param readsFromFollowers consumers may read from a follower in their rack
+ * @param consoleHosts further names under which the console answers without TLS
+ * @param takesRemoteChanges the console takes changes from other machines without a sign-in
  * @param isControllerOnly this node gets no replicas
  * @param deletesTopics false if no topic may be deleted
  */
@@ -18,6 +22,8 @@ public record OperationsConfig(
         String loggingLevel,
         String loggingFormat,
         boolean hasConsole,
+        List<String> consoleHosts,
+        boolean takesRemoteChanges,
         boolean isControllerOnly,
         boolean deletesTopics,
         Optional<HttpRegistry> schemaRegistry) {

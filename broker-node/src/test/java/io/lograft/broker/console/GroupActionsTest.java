@@ -11,13 +11,13 @@ import io.lograft.broker.http.WebResponse;
 import io.lograft.client.LograftException;
 import org.junit.jupiter.api.Test;
 
-class GroupPagesTest {
+class GroupActionsTest {
     @Test
     void aResetForAHiddenTopicIsForbiddenBeforeTheClusterIsAsked() {
         TestAccess access = new TestAccess(SecurityMode.REQUIRED);
         access.put(AccessRule.allow("alice", Operation.READ, "group:g"));
-        GroupPages pages =
-                new GroupPages(null, access.caller("alice", ""), Query.parse("group=g&offsets=secret:0%3D5"));
+        GroupActions pages =
+                new GroupActions(null, access.caller("alice", ""), Query.parse("group=g&offsets=secret:0%3D5"));
 
         assertThatThrownBy(pages::reset)
                 .isInstanceOfSatisfying(

@@ -1,0 +1,134 @@
+package io.lograft.broker.console;
+
+import io.lograft.access.StoredPassword;
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import io.lograft.broker.report.AccessJson;
+import io.lograft.broker.report.Json;
+import io.lograft.client.Access;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The changes of users, ACLs and quotas. */
+record AccessActions(Visit visit) {
+
+    /** Refuses a name that has a password, whose clients would be shut out by a new one. */
+    Map<String, Object> createUser() {
+        String user = user();
+        if (access().entries().stream().anyMatch(entry -> entry instanceof StoredPassword stored && stored.user().equals(user))) {
+            throw new IllegalArgumentException("the user '" + user + "' exists already");
+        }
+        return setPassword();
+    }
+
+    Map<String, Object> setPassword() {
+        String user = Names.checkUser(user());
+        if (user.contains(":")) {
+            throw new IllegalArgumentException("the name of a user with a password must not contain a colon");
+        }
+        access().setPassword(user, visit.query().text("password"));
+        return Json.object();
+    }
+
+    /** Replaces the user's roles. */
+    Map<String, Object> setRoles() {
+        String user = user();
+        List<RoleMember> wanted = Stream.of(visit.query().text("roles").split(",", -1))
+                .map(role -> role.strip().replaceFirst("^" + Names.ROLE, ""))
+                .filter(role -> !role.isEmpty())
+                .distinct()
+                .map(role -> new RoleMember(role, user))
+                .toList();
+        List<AccessEntry> dropped = access().entries().stream()
+                .filter(entry ->
+                        entry instanceof RoleMember member && member.user().equals(user) && !wanted.contains(member))
+                .toList();
+        if (!wanted.isEmpty() || !dropped.isEmpty()) {
+            access().alter(wanted, dropped);
+        }
+        return Json.object();
+    }
+
+    Map<String, Object> block() {
+        access().put(new BlockedUser(user()));
+        return Json.object();
+    }
+
+    Map<String, Object> unblock() {
+        access().remove(new BlockedUser(user()));
+        return Json.object();
+    }
+
+    Map<String, Object> deleteUser() {
+        List<AccessEntry> theirs = AccessJson.lostBy(user(), access().entries());
+        if (theirs.isEmpty()) {
+            throw new IllegalArgumentException("'" + user() + "' has no password, role, quota or ACL that allows");
+        }
+        access().alter(List.of(), theirs);
+        return Json.object();
+    }
+
+    Map<String, Object> createAcl() {
+        access().put(rule(visit.query()));
+        return Json.object();
+    }
+
+    static AccessRule rule(Query query) {
+        String host = query.text("host").strip();
+        AccessRule rule = AccessRule.allow(
+                        query.required("principal").strip(),
+                        Operation.parse(query.required("operation")),
+                        query.required("resource").strip())
+                .from(host.isEmpty() ? Names.ANY : host);
+        return switch (query.text("permission")) {
+            case "allow" -> rule;
+            case "deny" -> rule.denying();
+            default -> throw new IllegalArgumentException("permission must be allow or deny");
+        };
+    }
+
+    Map<String, Object> setQuota() {
+        access().put(quota(visit.query()));
+        return Json.object();
+    }
+
+    static Quota quota(Query query) {
+        Quota.Owner owner = AccessJson.quotaOwner(query.text("user"), query.text("clientId"));
+        String limit = query.required("limit").strip();
+        if (!limit.matches("[0-9]+(\\.[0-9]+)?")) {
+            throw new IllegalArgumentException("limit is '" + limit + "', not a number");
+        }
+        return new Quota(owner, Quota.Kind.parse(query.required("quota")), Double.parseDouble(limit));
+    }
+
+    Map<String, Object> deleteAcl() {
+        return delete(AccessRule.class, "ACL");
+    }
+
+    Map<String, Object> deleteQuota() {
+        return delete(Quota.class, "quota");
+    }
+
+    private Map<String, Object> delete(Class<? extends AccessEntry> kind, String word) {
+        String key = visit.query().required("id");
+        access().remove(access().entries().stream()
+                .filter(entry -> kind.isInstance(entry) && entry.key().equals(key))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("this " + word + " does not exist any more")));
+        return Json.object();
+    }
+
+    private String user() {
+        return Names.user(visit.query().required("user"));
+    }
+
+    private Access access() {
+        return visit.admin().access();
+    }
+}

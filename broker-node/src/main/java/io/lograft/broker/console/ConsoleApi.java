@@ -1,0 +1,55 @@
+package io.lograft.broker.console;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The table of the JSON below {@code /api/}. {@link ConsoleHandler} guards each entry, and audits each change. */
+final class ConsoleApi {
+    /** By path, for GET. */
+    final Map<String, Function<Visit, Object>> views = new LinkedHashMap<>();
+    /** By path, for POST. */
+    final Map<String, Function<Visit, Object>> changes = new LinkedHashMap<>();
+
+    ConsoleApi() {
+        views.put("cluster", visit -> new ClusterPages(visit).cluster());
+        views.put("health", visit -> new ClusterPages(visit).health());
+        views.put("broker", visit -> new ClusterPages(visit).broker());
+        views.put("events", visit -> new ClusterPages(visit).events());
+        views.put("history", visit -> new HistoryPages(visit).history());
+
+        views.put("topics", visit -> new TopicPages(visit).topics());
+        views.put("topic", visit -> new TopicPages(visit).topic());
+        views.put("consumers", visit -> new HistoryPages(visit).consumers());
+        views.put("moves", visit -> new TopicPages(visit).moves());
+        changes.put("create-topic", visit -> new TopicActions(visit).create());
+        changes.put("configure-topic", visit -> new TopicActions(visit).configure());
+        changes.put("grow-topic", visit -> new TopicActions(visit).grow());
+        changes.put("delete-topic", visit -> new TopicActions(visit).delete());
+        changes.put("produce", visit -> new TopicActions(visit).produce());
+
+        GroupSamples samples = new GroupSamples();
+        views.put("groups", visit -> new GroupPages(visit).list());
+        views.put("group", visit -> new GroupPages(visit).group(samples));
+        views.put("reset-plan", visit -> new GroupActions(visit).resetPlan());
+        changes.put("reset", visit -> new GroupActions(visit).reset());
+        changes.put("delete-offsets", visit -> new GroupActions(visit).deleteOffsets());
+        changes.put("delete-group", visit -> new GroupActions(visit).delete());
+
+        views.put("transactions", visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
+
+        views.put("users", visit -> new AccessPages(visit).users());
+        views.put("acls", visit -> new AccessPages(visit).acls());
+        views.put("quotas", visit -> new AccessPages(visit).quotas());
+        changes.put("create-user", visit -> new AccessActions(visit).createUser());
+        changes.put("set-password", visit -> new AccessActions(visit).setPassword());
+        changes.put("set-roles", visit -> new AccessActions(visit).setRoles());
+        changes.put("block-user", visit -> new AccessActions(visit).block());
+        changes.put("unblock-user", visit -> new AccessActions(visit).unblock());
+        changes.put("delete-user", visit -> new AccessActions(visit).deleteUser());
+        changes.put("create-acl", visit -> new AccessActions(visit).createAcl());
+        changes.put("set-quota", visit -> new AccessActions(visit).setQuota());
+        changes.put("delete-acl", visit -> new AccessActions(visit).deleteAcl());
+        changes.put("delete-quota", visit -> new AccessActions(visit).deleteQuota());
+    }
+}

@@ -1,0 +1,112 @@
+package io.lograft.broker.console;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.PartitionList;
+import io.lograft.client.LograftException;
+import io.lograft.client.group.Groups;
+import io.lograft.client.group.OffsetMove;
+import io.lograft.client.group.OffsetTarget;
+import io.lograft.model.TopicPartition;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The changes of groups: the reset and the deletion of offsets, and the deletion of a group. */
+record GroupActions(Groups groups, Caller caller, Query query) {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupActions.class);
+
+    GroupActions(Visit visit) {
+        this(visit.admin().groups(), visit.caller(), visit.query());
+    }
+
+    Map<String, Object> delete() {
+        groups.delete(query.required("group"));
+        return Json.object();
+    }
+
+    Map<String, Object> deleteOffsets() {
+        query.required("topic");
+        groups.deleteOffsets(query.required("group"), chosen());
+        return Json.object();
+    }
+
+    /** The planned changes, and the argument with which {@link #reset} makes exactly those. */
+    Map<String, Object> resetPlan() {
+        List<OffsetMove> moves = plan();
+        return Json.object(
+                "moves",
+                json(moves),
+                "offsets",
+                PartitionList.write(
+                        moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after))));
+    }
+
+    /** Answers with the former offsets, which are the way back. */
+    Map<String, Object> reset() {
+        String group = query.text("group");
+        Map<TopicPartition, Long> offsets = PartitionList.parse(query.text("offsets"));
+        // The SDK calls a topic unknown if the user may not see it.
+        offsets.keySet().forEach(partition -> demandRead(partition.topic()));
+        Map<TopicPartition, Long> former = new HashMap<>(groups.committed(group));
+        former.keySet().retainAll(offsets.keySet());
+        groups.alter(group, offsets);
+        LOG.info(
+                "the console has reset group {} from {} to {}",
+                Json.write(group),
+                PartitionList.write(former),
+                PartitionList.write(offsets));
+        return Json.object("former", PartitionList.write(former));
+    }
+
+    private void demandRead(String topic) {
+        caller.refusal(Operation.READ, Resource.topic(topic)).ifPresent(why -> {
+            throw new LograftException(why.code(), why.message());
+        });
+    }
+
+    private List<OffsetMove> plan() {
+        OffsetTarget target = switch (query.text("to")) {
+            case "earliest" -> OffsetTarget.earliest();
+            case "latest" -> OffsetTarget.latest();
+            case "time" -> OffsetTarget.timestamp(Instant.ofEpochMilli(query.number("time")));
+            case "offset" -> OffsetTarget.offset(query.number("number"));
+            case "shift" -> OffsetTarget.shift(query.number("number"));
+            default -> throw new IllegalArgumentException("to must be one of earliest, latest, time, offset, shift");
+        };
+        return groups.plan(query.text("group"), target, chosen());
+    }
+
+    /** The partitions with a committed offset: all, or those that the parameter names as a topic or topic:partition. */
+    private List<TopicPartition> chosen() {
+        String topic = query.text("topic");
+        List<TopicPartition> partitions = groups.committed(query.text("group")).keySet().stream()
+                .filter(partition -> topic.isEmpty()
+                        || topic.equals(partition.topic())
+                        || topic.equals(partition.topic() + ":" + partition.partition()))
+                .toList();
+        if (partitions.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the group has committed nothing" + (topic.isEmpty() ? "" : " in " + topic));
+        }
+        return partitions;
+    }
+
+    private static List<Map<String, Object>> json(List<OffsetMove> moves) {
+        return moves.stream()
+                .map(move -> Json.object(
+                        "partition",
+                        move.topicPartition().toString(),
+                        "before",
+                        GroupPages.orNull(move.before()),
+                        "after",
+                        move.after()))
+                .toList();
+    }
+}

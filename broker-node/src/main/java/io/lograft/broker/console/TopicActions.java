@@ -1,0 +1,100 @@
+package io.lograft.broker.console;
+
+import io.lograft.broker.report.Json;
+import io.lograft.client.LograftException;
+import io.lograft.client.NewTopic;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.RecordMetadata;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** The changes of topics, and the record that a user writes by hand. */
+record TopicActions(Visit visit) {
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(15);
+
+    Map<String, Object> create() {
+        Query query = visit.query();
+        Map<String, String> settings = new LinkedHashMap<>();
+        query.pairs("settings")
+                .forEach(pair -> settings.put(pair.getKey(), pair.getValue().strip()));
+        visit.admin()
+                .createTopic(new NewTopic(
+                        query.required("topic"), query.count("partitions", 0), query.count("replicas", 0), settings));
+        return Json.object();
+    }
+
+    /** Without the parameter "to", the topic goes back to the brokers' value. */
+    Map<String, Object> configure() {
+        Query query = visit.query();
+        String name = query.required("setting");
+        boolean isSet = query.values().containsKey("to");
+        visit.admin()
+                .alterTopic(
+                        query.required("topic"),
+                        isSet ? Map.of(name, query.text("to").strip()) : Map.of(),
+                        isSet ? List.of() : List.of(name));
+        return Json.object();
+    }
+
+    Map<String, Object> grow() {
+        Query query = visit.query();
+        query.required("partitions");
+        visit.admin().addPartitions(query.required("topic"), query.count("partitions", 0));
+        return Json.object();
+    }
+
+    Map<String, Object> delete() {
+        visit.admin().deleteTopic(visit.query().required("topic"));
+        return Json.object();
+    }
+
+    Map<String, Object> produce() {
+        ProducerRecord record = record(visit.query());
+        ProducerOptions options = ProducerOptions.builder()
+                .blockTimeout(DELIVERY_TIMEOUT)
+                .deliveryTimeout(DELIVERY_TIMEOUT)
+                .build();
+        try (Producer producer = visit.cluster().producer(options)) {
+            RecordMetadata written = producer.send(record).join();
+            return Json.object("partition", written.partition(), "offset", written.offset());
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof LograftException refused ? refused : failed;
+        }
+    }
+
+    /** An empty key is no key. */
+    static ProducerRecord record(Query query) {
+        byte[] key = query.text("key").isEmpty() ? null : bytes(query, "key");
+        ProducerRecord record = ProducerRecord.of(query.required("topic"), key, bytes(query, "value"));
+        for (Map.Entry<String, String> header : query.pairs("headers")) {
+            record = record.withHeader(header.getKey(), header.getValue().getBytes(StandardCharsets.UTF_8));
+        }
+        return query.text("partition").isEmpty()
+                ? record
+                : record.withPartition(Math.clamp(query.number("partition"), -1, Integer.MAX_VALUE));
+    }
+
+    private static byte[] bytes(Query query, String name) {
+        String text = query.text(name);
+        return switch (query.text(name + "Format")) {
+            case "", "text" -> text.getBytes(StandardCharsets.UTF_8);
+            case "hex" -> hex(name, text.replaceAll("\\s", ""));
+            case "null" -> null;
+            default -> throw new IllegalArgumentException(name + "Format must be one of text, hex, null");
+        };
+    }
+
+    private static byte[] hex(String name, String digits) {
+        if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
+            throw new IllegalArgumentException("the " + name + " is not pairs of hexadecimal digits, such as 00 ff");
+        }
+        return HexFormat.of().parseHex(digits);
+    }
+}

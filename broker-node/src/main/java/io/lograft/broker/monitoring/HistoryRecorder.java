@@ -1,0 +1,81 @@
+package io.lograft.broker.monitoring;
+
+import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.monitoring.Timeline.Measure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Turns this broker's samples into the series of its {@link Timeline}. Written by one thread, read by any. */
+public final class HistoryRecorder {
+    /** About 5 MB if all are in use. An active topic takes three, and a group two for each topic. */
+    private static final int SERIES_MAX = 3_000;
+
+    private final Timeline timeline = new Timeline(SERIES_MAX);
+    private Map<String, Traffic.Flow> lastSums = Map.of();
+    private long lastSumsMs;
+    private volatile List<GroupLags.InTopic> lags = List.of();
+
+    public HistoryRecorder(long wallMs) {
+        lastSumsMs = wallMs;
+    }
+
+    /** Takes the amounts by topic since the broker's start, and records the rates since the last call. */
+    public void recordTraffic(long wallMs, Map<String, Traffic.Flow> sums) {
+        double seconds = Math.max(1_000, wallMs - lastSumsMs) / 1_000.0;
+        Map<Timeline.Key, Double> values = new HashMap<>();
+        add(values, "", Traffic.Flow.NONE, Traffic.Flow.NONE, seconds);
+        sums.forEach((topic, sum) -> {
+            Traffic.Flow before = lastSums.getOrDefault(topic, Traffic.Flow.NONE);
+            add(values, topic, sum, before, seconds);
+            add(values, "", sum, before, seconds);
+        });
+        lastSums = sums;
+        lastSumsMs = wallMs;
+        timeline.put(wallMs, values);
+    }
+
+    private static void add(
+            Map<Timeline.Key, Double> values, String topic, Traffic.Flow now, Traffic.Flow before, double seconds) {
+        Map.of(
+                        Measure.PRODUCED_RECORDS, growth(before.producedRecords(), now.producedRecords()),
+                        Measure.PRODUCED_BYTES, growth(before.producedBytes(), now.producedBytes()),
+                        Measure.FETCHED_BYTES, growth(before.fetchedBytes(), now.fetchedBytes()))
+                .forEach((measure, amount) -> values.merge(new Timeline.Key(measure, topic, ""), amount / seconds, Double::sum));
+    }
+
+    /** A sum falls if its topic was deleted and created again. */
+    private static double growth(double before, double now) {
+        return now < before ? now : now - before;
+    }
+
+    /** The times are NaN if no batch was committed of late. */
+    public void recordLatency(long wallMs, double medianMs, double p99Ms) {
+        timeline.put(
+                wallMs,
+                Map.of(
+                        new Timeline.Key(Measure.COMMIT_MS_P50, "", ""),
+                        medianMs,
+                        new Timeline.Key(Measure.COMMIT_MS_P99, "", ""),
+                        p99Ms));
+    }
+
+    public void recordLags(long wallMs, List<GroupLags.InTopic> sampled) {
+        Map<Timeline.Key, Double> values = new HashMap<>();
+        for (GroupLags.InTopic lag : sampled) {
+            values.put(new Timeline.Key(Measure.LAG_RECORDS, lag.topic(), lag.group()), (double) lag.records());
+            values.put(new Timeline.Key(Measure.LAG_SECONDS, lag.topic(), lag.group()), lag.ageMs() / 1_000.0);
+        }
+        lags = sampled;
+        timeline.put(wallMs, values);
+    }
+
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    /** The last sample of all groups that this broker coordinates. */
+    public List<GroupLags.InTopic> lags() {
+        return lags;
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.broker.report;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Names;
+import io.lograft.access.Quota;
+import io.lograft.access.RoleMember;
+import io.lograft.access.StoredPassword;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Users, ACLs and quotas as the commands and the console show and name them. Pure. */
+public final class AccessJson {
+    private AccessJson() {}
+
+    /** A row for each user who has a password, a role, an ACL, a quota or a block, in order of their names. */
+    public static List<Map<String, Object>> users(List<AccessEntry> entries) {
+        Map<String, List<AccessEntry>> byUser = new TreeMap<>();
+        for (AccessEntry entry : entries) {
+            userOf(entry)
+                    .ifPresent(user -> byUser.computeIfAbsent(user, none -> new ArrayList<>())
+                            .add(entry));
+        }
+        List<Map<String, Object>> rows = new ArrayList<>();
+        byUser.forEach((user, theirs) -> rows.add(Json.object(
+                "user", user,
+                "mechanisms",
+                        only(StoredPassword.class, theirs)
+                                .map(password -> password.scram().mechanism())
+                                .toList(),
+                "roles", only(RoleMember.class, theirs).map(RoleMember::role).toList(),
+                "ruleCount", only(AccessRule.class, theirs).count(),
+                "blocked", only(BlockedUser.class, theirs).findAny().isPresent())));
+        return rows;
+    }
+
+    private static <E> Stream<E> only(Class<E> kind, List<AccessEntry> entries) {
+        return entries.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    /** What goes with a user. Restrictions stay, or a removed user with a certificate could do more than before. */
+    public static List<AccessEntry> lostBy(String user, List<AccessEntry> entries) {
+        return entries.stream()
+                .filter(entry -> userOf(entry).equals(Optional.of(user)))
+                .filter(entry -> !(entry instanceof BlockedUser || (entry instanceof AccessRule rule && rule.isDeny())))
+                .toList();
+    }
+
+    /** The one user whom an entry is about, if any. */
+    private static Optional<String> userOf(AccessEntry entry) {
+        String user = switch (entry) {
+            case AccessRule rule -> rule.principal().startsWith(Names.USER) ? Names.user(rule.principal()) : "";
+            case StoredPassword password -> password.user();
+            case RoleMember member -> member.user();
+            case Quota quota -> quota.owner().user();
+            case BlockedUser blocked -> blocked.user();
+        };
+        return Set.of("", Names.ANY, Quota.Owner.EACH).contains(user) ? Optional.empty() : Optional.of(user);
+    }
+
+    public static Map<String, Object> rule(AccessRule rule) {
+        return Json.object(
+                "principal", rule.principal(),
+                "permission", rule.isDeny() ? "deny" : "allow",
+                "operation", rule.operation().word(),
+                "resource", rule.resources(),
+                "host", rule.host());
+    }
+
+    public static Map<String, Object> quota(Quota quota) {
+        return Json.object(
+                "user", quota.owner().user(),
+                "clientId", quota.owner().clientId(),
+                "quota", quota.kind().word(),
+                "value",
+                        new BigDecimal(BigDecimal.valueOf(quota.value())
+                                .stripTrailingZeros()
+                                .toPlainString()));
+    }
+
+    /** A star stands for each user, or each client id. */
+    public static Quota.Owner quotaOwner(String user, String clientId) {
+        return new Quota.Owner(part(Names.user(user)), part(clientId));
+    }
+
+    private static String part(String written) {
+        return written.equals(Names.ANY) ? Quota.Owner.EACH : written;
+    }
+}

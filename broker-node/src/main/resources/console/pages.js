@@ -1,0 +1,24 @@
+// The table of all pages. A new page is a file of its own, and a line here.
+import { acls, quotas, users } from "./access.js";
+import { broker, cluster, events } from "./cluster.js";
+import { group, groups } from "./groups.js";
+import { records } from "./records.js";
+import { topic, topicSettings } from "./topic.js";
+import { moves, topics } from "./topics.js";
+import { transactions } from "./transactions.js";
+
+/** @import { Page } from "./requests.js" */
+
+/**
+ * The entries of the menu, each with its pages by their names in the address. An entry opens its first page.
+ * @type {Record<string, Record<string, Page>>}
+ */
+export const MENU = {
+  Cluster: { cluster, broker },
+  Topics: { topics, topic, records, "topic-settings": topicSettings },
+  Groups: { groups, group },
+  Moves: { moves },
+  Events: { events },
+  Transactions: { transactions },
+  Access: { users, acls, quotas },
+};

@@ -1,0 +1,69 @@
+package io.lograft.client;
+
+import io.lograft.proto.v1.DescribeHistoryResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What the brokers have measured in the last hour. A broker loses its part when it stops.
+ *
+ * <pre>{@code
+ * ClusterHistory history = admin.operations().history("orders", "");
+ * history.series().forEach(series -> System.out.println(series.measure() + " " + series.values()));
+ * }</pre>
+ *
+ * <p>Immutable.
+ *
+ * @param end the time of the last value of every series
+ * @param step the time between two values
+ * @param series none for a topic or group whose values were all 0
+ * @param silentBrokers are down or did not answer in time, so their parts are missing
+ * @param isIncomplete a broker has more active topics and groups than it keeps series for
+ */
+public record ClusterHistory(
+        Instant end, Duration step, List<Series> series, List<Integer> silentBrokers, boolean isIncomplete) {
+
+    /**
+     * One broker's values of one measure.
+     *
+     * <pre>{@code
+     * float newest = series.values().get(series.values().size() - 1);
+     * }</pre>
+     *
+     * @param measure {@code produced_records}, {@code produced_bytes} or {@code fetched_bytes} per second; {@code
+     *     commit_ms_p50}, {@code commit_ms_p99}, {@code lag_records} or {@code lag_seconds}
+     * @param topic empty for the total of the broker
+     * @param groupId empty for all but lag
+     * @param values the oldest first; NaN where nothing was measured
+     */
+    public record Series(String measure, int brokerId, String topic, String groupId, List<Float> values) {}
+
+    /**
+     * How far a group was behind in a topic at the last sample.
+     *
+     * <pre>{@code
+     * admin.operations().lags("orders", List.of()).forEach(lag -> System.out.println(lag.groupId()));
+     * }</pre>
+     *
+     * @param memberCount of the whole group
+     * @param age how long the oldest unprocessed record has waited
+     */
+    public record Lag(String groupId, String topic, int memberCount, long records, Duration age) {}
+
+    static ClusterHistory of(DescribeHistoryResponse reply) {
+        return new ClusterHistory(
+                Instant.ofEpochMilli(reply.getEndMs()),
+                Duration.ofMillis(reply.getStepMs()),
+                reply.getSeriesList().stream()
+                        .map(one -> new Series(
+                                one.getMeasure(),
+                                one.getBrokerId(),
+                                one.getTopic(),
+                                one.getGroupId(),
+                                one.getValuesList()))
+                        .toList(),
+                List.copyOf(reply.getSilentBrokersList()),
+                reply.getIncomplete());
+    }
+}
