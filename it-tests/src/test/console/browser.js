@@ -2,8 +2,8 @@
 import { execSync } from "node:child_process";
 import { chromium } from "playwright-core";
 
-export const launch = () =>
+export const launch = (...more) =>
   chromium.launch({
     executablePath: execSync("command -v chromium").toString().trim(),
-    args: ["--disable-gpu", "--no-proxy-server"],
+    args: ["--disable-gpu", "--no-proxy-server", ...more],
   });

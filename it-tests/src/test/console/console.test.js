@@ -1,36 +1,21 @@
 // The console in headless Chromium, against the cluster that ConsoleTest has filled.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { after, test } from "node:test";
 import { launch } from "./browser.js";
+import { CONSOLE, MARKUP, visitor } from "./visitor.js";
 
-const CONSOLE = process.env.CONSOLE;
-const MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
-const browser = await launch();
-const page = await browser.newPage();
-page.setDefaultTimeout(60_000);
-const mishaps = [];
-page.on("pageerror", (error) => mishaps.push(error));
-page.on("dialog", (dialog) => mishaps.push(dialog.message()));
-page.on("console", (line) => /Content Security Policy/.test(line.text()) && mishaps.push(line.text()));
-page.on(
-  "request",
-  (request) => request.url().startsWith(CONSOLE) || request.url().startsWith("data:") || mishaps.push(request.url()),
-);
+const REBOUND = "rebound.test";
+const browser = await launch(`--host-resolver-rules=MAP ${REBOUND} ${new URL(CONSOLE).hostname}`);
+const { page, mishaps, open, sees, row, follow, press, column, picture, submit, markupCount } = await visitor(browser);
 after(() => browser.close());
-
-const open = (address) => page.goto(`${CONSOLE}/#${address}`);
-const sees = (text) => page.getByText(text).first().waitFor();
-const row = (name) => page.getByRole("row", { name }).first().waitFor();
-const follow = (name) => page.getByRole("link", { name, exact: true }).first().click();
-const press = (name) => page.getByRole("button", { name }).click();
-const column = (number) => page.locator(`tbody td:nth-child(${number})`).allTextContents();
-const picture = (name) => page.screenshot({ path: `../../../target/console/${name}.png` });
 
 async function search(fields) {
   await open("records?topic=orders");
   await sees("100 read, 100 shown");
-  for (const [label, value] of Object.entries(fields)) await page.getByLabel(label).fill(value);
+  for (const [label, value] of Object.entries(fields)) await page.getByLabel(label, { exact: true }).fill(value);
   await press("Search");
   await sees("Searched");
   return (await column(4)).sort();
@@ -40,6 +25,7 @@ test("cluster, a broker's disks and settings", async () => {
   await open("");
   await sees("Healthy");
   await row(/Broker 1 .* live ok controller/);
+  await page.getByRole("img", { name: "Throughput, at most" }).waitFor();
   await picture("cluster");
   await follow("Broker 2");
   await row(/broker-2\/log online/);
@@ -48,17 +34,20 @@ test("cluster, a broker's disks and settings", async () => {
 
 test("topics by page, size and name, and one topic", async () => {
   await follow("Topics");
-  await sees("Page 1 of 2, 60 in all");
+  await sees("Page 1 of 2, 61 in all");
   await follow("Next");
   await sees("Page 2 of 2");
-  assert.equal((await column(1)).length, 10);
+  assert.equal((await column(1)).length, 11);
   await page.getByLabel("Order").selectOption("size");
   await press("Search");
-  await row(/big ok 1 2 6.0 MB \d+ [1-9]/);
+  await row(/big ok 1 2 6 MB [\d.]+\/s [1-9]/);
   assert.deepEqual((await column(1)).slice(0, 3), ["big", "hostile", "orders"]);
   await follow("orders");
   await row(/^1 ok .* 0 150 /);
-  await row("retention.ms -1 topic");
+  await sees("Retention no limit");
+  await row(/^billing 0 50 /);
+  await follow("Settings");
+  await row("retention.ms no limit topic");
 });
 
 test("records by key, text, header and time", async () => {
@@ -85,7 +74,7 @@ test("a long search goes on in steps, and finds each record once", async () => {
 
 test("the live tail shows what is written", async () => {
   await open("records?topic=spare-0");
-  await sees("Records of spare-0");
+  await sees("Topic spare-0");
   await press("Live tail");
   await sees("Following: 0 read");
   execFileSync("../../../../bin/lograft", ["produce", "spare-0"], { input: "just now\n" });
@@ -94,12 +83,15 @@ test("the live tail shows what is written", async () => {
 
 test("hostile records and names stay text", async () => {
   await open("records?topic=hostile");
-  await row(`${MARKUP} ${MARKUP} ${MARKUP}=null`);
-  await row("ff 00 fe binary");
+  await row(`${MARKUP} ${MARKUP} 1`);
+  await page.getByRole("cell", { name: MARKUP }).first().click();
+  await page.getByRole("term").filter({ hasText: MARKUP }).waitFor();
+  await row("binary ff 00 fe ···");
   await row("turn\\u202earound\\u001b");
-  await sees("→→… cut, 900.0 kB in all");
+  await page.getByRole("cell", { name: "→→" }).click();
+  await page.getByText("900 kB", { exact: true }).waitFor();
   await row("empty null");
-  assert.equal(await page.locator("main img, main script").count(), 0);
+  assert.equal(await markupCount(), 0);
   await page.emulateMedia({ colorScheme: "dark" });
   await picture("records");
   await follow("Groups");
@@ -107,7 +99,52 @@ test("hostile records and names stay text", async () => {
   await row("hostile-0 0 5 5");
   await open(`topic?topic=${encodeURIComponent(MARKUP)}`);
   await sees("UNKNOWN_TOPIC");
-  assert.equal(await page.locator("main img, main script").count(), 0);
+  assert.equal(await markupCount(), 0);
+});
+
+test("a record is a line, and a tree after a click", async () => {
+  await open("records?topic=formats");
+  await row('{id: 9007199254740993, city: "Zürich"}');
+  await row("int64 42");
+  await page.getByRole("cell", { name: "9007199254740993" }).click();
+  const value = page.getByRole("region", { name: "Value" });
+  await value.getByText("id: 9007199254740993").waitFor();
+  assert.equal(await value.getByText("struct").count(), 0);
+  await value.getByText("schema:").click();
+  await value.getByText('type: "struct"').waitFor();
+
+  assert.equal(await page.getByText("attempt-3").isVisible(), false);
+  await page.getByText("4 headers").click();
+  await page.getByRole("definition").filter({ hasText: "3 int32" }).waitFor();
+
+  await press("Copy value");
+  await sees("Copied.");
+  assert.match(await page.evaluate(() => navigator.clipboard.readText()), /^{"schema".*9007199254740993/);
+  await value.getByLabel("Read as").selectOption("hex");
+  await value.getByText(/00000 +7b 22 73 .* {"schema"/).waitFor();
+  await page.getByLabel("Keys as").selectOption("hex");
+  await row("00 00 00 00 00 00 00 2a");
+});
+
+test("an export has whole records, which produce reads", async () => {
+  await open("records?topic=hostile");
+  await sees("5 read, 5 shown");
+  const [download] = await Promise.all([page.waitForEvent("download"), press("Export")]);
+  const input = readFileSync(await download.path(), "utf8");
+  const values = input
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line))
+    .map((one) => one.valueBase64 ?? one.value);
+  assert.deepEqual(values, [MARKUP, "/wD+", "turn\u202earound\u001b", "→".repeat(300_000), null]);
+  execFileSync("../../../../bin/lograft", ["produce", "spare-3", "--input", "json"], { input });
+  await open("records?topic=spare-3");
+  await row(`${MARKUP} ${MARKUP} 1`);
+});
+
+test("clients are listed with their software", async () => {
+  await follow("Clients");
+  await row(/ANONYMOUS .* lograft-java .*grpc/);
 });
 
 test("open transactions, the oldest first, and at their partitions", async () => {
@@ -116,18 +153,19 @@ test("open transactions, the oldest first, and at their partitions", async () =>
   assert.deepEqual(await column(1), [MARKUP, "0-younger"]);
   await follow("spare-1-0");
   await row(`${MARKUP} from offset 0, for`);
-  assert.equal(await page.locator("main img, main script").count(), 0);
+  assert.equal(await markupCount(), 0);
 });
 
 test("a group's lag, and its reset after a preview", async () => {
   await follow("Groups");
-  await row(/billing Empty .* 50$/);
+  await row(/billing Empty Broker \d 0 50 /);
   await follow("billing");
-  await page.getByLabel("Move to").selectOption("shift");
-  await page.getByLabel("Offset or number").fill("40");
-  await press("Preview");
+  await sees("The group has no members, and records wait in orders-0");
+  await page.getByRole("img", { name: "Lag in records, at most 50" }).waitFor();
+  await press("Reset offsets of billing");
+  await submit({ to: "shift", number: "40" });
   await row("orders-0 100 140");
-  await press("Reset");
+  await submit();
   await row("orders-0 140 150 10");
 });
 
@@ -137,6 +175,38 @@ test("no change by a link, from another site, or through a proxy", async () => {
   assert.equal(await status({}), 405);
   assert.equal(await status({ method: "POST", headers: { Origin: "http://other.invalid" } }), 403);
   assert.equal(await status({ method: "POST", headers: { Origin: CONSOLE, Via: "1.1 proxy" } }), 403);
+});
+
+test("another page, on another port, deletes nothing", async () => {
+  const other = createServer((_, answer) => answer.end()).listen(0, "127.0.0.1");
+  const tab = await browser.newPage();
+  try {
+    await tab.goto(`http://127.0.0.1:${other.address().port}/`);
+    await tab.setContent(
+      `<form method=post action="${CONSOLE}/api/delete-topic"><button name=topic value=orders>Win</button></form>`,
+    );
+    const [answer] = await Promise.all([tab.waitForResponse(/delete-topic/), tab.getByText("Win").click()]);
+    assert.equal(answer.status(), 403);
+  } finally {
+    await tab.close();
+    other.close();
+  }
+});
+
+test("a stranger's name that points at the broker gets neither page nor records, but probes work", async () => {
+  const tab = await browser.newPage();
+  const rebound = `http://${REBOUND}:${new URL(CONSOLE).port}`;
+  assert.match(await (await tab.goto(`${rebound}/api/records?topic=orders`)).text(), /console.allowed.hosts/);
+  assert.equal((await tab.goto(`${rebound}/`)).status(), 403);
+  assert.equal((await tab.goto(`${rebound}/healthz`)).status(), 200);
+  await tab.close();
+});
+
+test("a local browser changes an open cluster", async () => {
+  await open("topic?topic=spare-4");
+  await press("Add partitions to spare-4");
+  await submit({ partitions: "2" });
+  await row(/^1 ok/);
 });
 
 test("a wrong parameter is answered with its cause", async () => {
@@ -155,7 +225,9 @@ test("a wrong parameter is answered with its cause", async () => {
 
 test("moves and events, by the keyboard alone", async () => {
   await page.keyboard.press("4");
-  await row(/big-0 .* lacks .* 1.0 kB\/s/);
+  await row(/big-0 .* lacks .* 1 kB\/s/);
+  await follow("big-0");
+  await sees("big-0 is being reassigned to brokers");
   await page.keyboard.press("5");
   await sees("big-0: moving to brokers [1, 2]");
   await page.keyboard.type("/topic orders\n");

@@ -3,27 +3,18 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { launch } from "./browser.js";
+import { CONSOLE, visitor } from "./visitor.js";
 
-const CONSOLE = process.env.CONSOLE;
 const browser = await launch();
-const page = await browser.newPage({ ignoreHTTPSErrors: true });
-page.setDefaultTimeout(60_000);
+const { page, sees, signIn } = await visitor(browser);
 after(() => browser.close());
-
-const sees = (text) => page.getByText(text).first().waitFor();
-
-async function signIn(password) {
-  await page.getByLabel("User").fill("alice");
-  await page.getByLabel("Password").fill(password);
-  await page.keyboard.press("Enter");
-}
 
 test("a user signs in, sees what they may, and signs out", async () => {
   await page.goto(`${CONSOLE}/#topics`);
-  await signIn("wrong");
+  await signIn("alice", "wrong");
   await sees("the user's name or the password is wrong");
   await page.screenshot({ path: "../../../target/console/sign-in.png" });
-  await signIn(readFileSync(process.env.PASSWORD_FILE, "utf8").trim());
+  await signIn("alice", readFileSync(`${process.env.USERS}/alice/password`, "utf8").trim());
   await sees("orders");
   assert.deepEqual(await page.locator("tbody td:first-child").allTextContents(), ["hostile", "orders"]);
   await page.goto(`${CONSOLE}/#records?topic=orders`);
@@ -33,6 +24,10 @@ test("a user signs in, sees what they may, and signs out", async () => {
   await sees("may not read topic:hostile");
   await page.goto(`${CONSOLE}/#transactions?show=all`);
   await sees("No transactional id matches.");
+  // The group billing has lag in orders, but is not for alice to see; nor are the brokers' totals.
+  const seen = (path) => page.evaluate(async (url) => (await fetch(url)).json(), `api/${path}`);
+  assert.deepEqual((await seen("consumers?topic=orders")).rows, []);
+  assert.deepEqual((await seen("history")).series, []);
 
   const [cookie] = await page.context().cookies();
   assert.deepEqual([cookie.httpOnly, cookie.secure, cookie.sameSite], [true, true, "Strict"]);

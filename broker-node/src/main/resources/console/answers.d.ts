@@ -15,6 +15,17 @@ type Series = { measure: string; brokerId: number; topic: string; group: string;
 type User = { user: string; mechanisms: string[]; roles: string[]; ruleCount: number; blocked: boolean };
 type Acl = { id: string; principal: string; permission: string; operation: string; resource: string; host: string };
 type Quota = { id: string; user: string; clientId: string; quota: string; value: number };
+type Rates = { requestsRate: number; receivedBytesRate: number; sentBytesRate: number };
+type Client = Rates & {
+  user: string;
+  clientId: string;
+  protocol: string;
+  host: string;
+  software: string;
+  softwareVersion: string;
+  throttledMsRate: number;
+  connectionCount: number;
+};
 type AccessList<Row> = Paged<Row> & { denial: Denial; isEnforced: boolean };
 type ShownRecord = {
   partition: number;
@@ -142,6 +153,14 @@ interface Answers {
   "reset-plan": { moves: OffsetMove[]; offsets: string };
   reset: { former: string };
   produce: { partition: number; offset: number };
+  clients: Paged<Client> &
+    Rates & {
+      busiest: Client[];
+      clientCount: number;
+      connectionCount: number;
+      silentBrokers: number[];
+      denial: Denial;
+    };
   users: AccessList<User>;
   acls: AccessList<Acl>;
   quotas: AccessList<Quota>;

@@ -1,5 +1,6 @@
 // The table of all pages. A new page is a file of its own, and a line here.
 import { acls, quotas, users } from "./access.js";
+import { clients } from "./clients.js";
 import { broker, cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
 import { records } from "./records.js";
@@ -20,5 +21,6 @@ export const MENU = {
   Moves: { moves },
   Events: { events },
   Transactions: { transactions },
+  Clients: { clients },
   Access: { users, acls, quotas },
 };

@@ -509,8 +509,8 @@ final class BrokerArchitectureTest {
             METADATA);
 
     @ArchTest
-    static final ArchRule REPORTS_KNOW_ONLY_THE_SDK =
-            mayUseOnly("report", "io.lograft.client", "io.lograft.client.group", "io.lograft.access", "com.google.gson.stream");
+    static final ArchRule REPORTS_KNOW_ONLY_THE_SDK = mayUseOnly(
+            "report", "io.lograft.client", "io.lograft.client.group", "io.lograft.access", "com.google.gson.stream");
 
     @ArchTest
     static final ArchRule SCHEMAS = mayUseOnly(

@@ -13,6 +13,7 @@ import io.lograft.client.TransactionalProducer;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.model.TopicPartition;
 import java.io.FileNotFoundException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,13 +53,13 @@ class ConsoleTest {
             beginTransaction(cluster, "0-younger", "spare-2");
             beginSlowMove(cluster);
 
-            Shell.Result browser = node.with("CONSOLE", "http://" + brokers.httpAddress(1))
-                    .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap())
-                    .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "console.test.js");
-
-            assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
+            passes(
+                    node.with("CONSOLE", "http://" + brokers.httpAddress(1))
+                            .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap()),
+                    "console.test.js");
         }
         assertThat(operator.runs("group describe billing")).containsPattern("orders +0 +140 ");
+        assertThat(brokers.said(1)).containsPattern("console: /api/grow-topic from .*spare-4.*: done");
         assertThatThrownBy(() -> Prometheus.get("http://" + brokers.httpAddress(2)))
                 .isInstanceOf(FileNotFoundException.class);
         signIn(node);
@@ -74,10 +75,27 @@ class ConsoleTest {
         admin.runs("security user add alice --generate");
         admin.runs("security grant alice read orders");
         admin.runs("security grant alice describe hostile");
-        Shell.Result browser = node.with("CONSOLE", "https://" + brokers.httpAddress(1))
-                .with("PASSWORD_FILE", files + "/users/alice/password")
-                .run(Duration.ofMinutes(5), "node", "--test-reporter=tap", "sign-in.test.js");
-        assertThat(browser.orFail()).contains("# fail 0").doesNotContain("# pass 0");
+        admin.runs("security user add boss --generate");
+        admin.runs("security role add admin boss");
+        admin.runs("security user add vera --generate");
+        admin.runs("security role add viewer vera");
+        Shell secure = node.with("CONSOLE", "https://" + brokers.httpAddress(1)).with("USERS", files + "/users");
+        passes(secure, "changes.test.js");
+        passes(secure, "sign-in.test.js");
+
+        String audit = brokers.said(1);
+        assertThat(audit.lines().filter(line -> line.contains("\"request\":\"/api/delete-topic\"")))
+                .singleElement()
+                .asString()
+                .contains("\"user\":\"boss\"", "made", "done");
+        assertThat(audit).doesNotContain("hush");
+    }
+
+    private static void passes(Shell node, String tests) {
+        assertThat(node.run(Duration.ofMinutes(10), "node", "--test-reporter=tap", tests)
+                        .orFail())
+                .contains("# fail 0")
+                .doesNotContain("# pass 0");
     }
 
     private static void fill(Lograft cluster) {
@@ -99,9 +117,26 @@ class ConsoleTest {
         producer.send(ProducerRecord.of("hostile", "turn" + (char) 0x202e + "around" + (char) 0x1b));
         producer.send(ProducerRecord.of("hostile", "→".repeat(300_000)));
         producer.send(ProducerRecord.of("hostile", new byte[0], null));
+        writeFormats(admin, producer);
         producer.flush();
         admin.groups().alter("billing", Map.of(new TopicPartition("orders", 0), 100L));
-        admin.groups().alter(MARKUP + " &?#%", Map.of(new TopicPartition("hostile", 0), 0L));
+        admin.groups()
+                .alter(
+                        MARKUP + " &?#%",
+                        Map.of(new TopicPartition("hostile", 0), 0L, new TopicPartition("orders", 1), 150L));
+    }
+
+    private static void writeFormats(Admin admin, Producer producer) {
+        admin.createTopic(NewTopic.of("formats"));
+        String ofConnect =
+                "{\"schema\":{\"type\":\"struct\"},\"payload\":{\"id\":9007199254740993,\"city\":\"Zürich\"}}";
+        ProducerRecord record = ProducerRecord.of(
+                "formats", ByteBuffer.allocate(8).putLong(42).array(), ofConnect.getBytes(StandardCharsets.UTF_8));
+        for (int i = 0; i < 4; i++) {
+            record = record.withHeader(
+                    "attempt-" + i, ByteBuffer.allocate(4).putInt(i).array());
+        }
+        producer.send(record);
     }
 
     /** It stays open until the cluster's client is closed. */

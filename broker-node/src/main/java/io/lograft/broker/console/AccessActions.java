@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import io.lograft.access.StoredPassword;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
@@ -8,6 +7,7 @@ import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
+import io.lograft.access.StoredPassword;
 import io.lograft.broker.report.AccessJson;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Access;
@@ -21,7 +21,9 @@ record AccessActions(Visit visit) {
     /** Refuses a name that has a password, whose clients would be shut out by a new one. */
     Map<String, Object> createUser() {
         String user = user();
-        if (access().entries().stream().anyMatch(entry -> entry instanceof StoredPassword stored && stored.user().equals(user))) {
+        if (access().entries().stream()
+                .anyMatch(entry ->
+                        entry instanceof StoredPassword stored && stored.user().equals(user))) {
             throw new IllegalArgumentException("the user '" + user + "' exists already");
         }
         return setPassword();

@@ -38,6 +38,7 @@ final class ConsoleApi {
 
         views.put("transactions", visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
 
+        views.put("clients", visit -> new ClientPages(visit).clients());
         views.put("users", visit -> new AccessPages(visit).users());
         views.put("acls", visit -> new AccessPages(visit).acls());
         views.put("quotas", visit -> new AccessPages(visit).quotas());

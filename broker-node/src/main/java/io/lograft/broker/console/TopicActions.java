@@ -76,9 +76,11 @@ record TopicActions(Visit visit) {
         for (Map.Entry<String, String> header : query.pairs("headers")) {
             record = record.withHeader(header.getKey(), header.getValue().getBytes(StandardCharsets.UTF_8));
         }
-        return query.text("partition").isEmpty()
-                ? record
-                : record.withPartition(Math.clamp(query.number("partition"), -1, Integer.MAX_VALUE));
+        long partition = query.number("partition", 0);
+        if (partition < 0 || partition > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("partition is " + partition + ", which no topic has");
+        }
+        return query.text("partition").isEmpty() ? record : record.withPartition((int) partition);
     }
 
     private static byte[] bytes(Query query, String name) {

@@ -41,7 +41,8 @@ public final class HistoryRecorder {
                         Measure.PRODUCED_RECORDS, growth(before.producedRecords(), now.producedRecords()),
                         Measure.PRODUCED_BYTES, growth(before.producedBytes(), now.producedBytes()),
                         Measure.FETCHED_BYTES, growth(before.fetchedBytes(), now.fetchedBytes()))
-                .forEach((measure, amount) -> values.merge(new Timeline.Key(measure, topic, ""), amount / seconds, Double::sum));
+                .forEach((measure, amount) ->
+                        values.merge(new Timeline.Key(measure, topic, ""), amount / seconds, Double::sum));
     }
 
     /** A sum falls if its topic was deleted and created again. */
