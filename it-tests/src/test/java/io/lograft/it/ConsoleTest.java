@@ -15,6 +15,7 @@ import io.lograft.model.TopicPartition;
 import java.io.FileNotFoundException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +71,9 @@ class ConsoleTest {
         Operator admin = new Operator(brokers, files.toString());
         admin.runs("security init");
         brokers.kill(brokers.ids());
-        brokers.ids().forEach(id -> brokers.configure(id, "security.dir=" + files));
+        brokers.ids()
+                .forEach(id -> brokers.configure(
+                        id, "security.dir=" + files, "security.audit.file=" + directory.resolve("audit-" + id)));
         brokers.restart(brokers.ids());
         admin.runs("security user add alice --generate");
         admin.runs("security grant alice read orders");
@@ -83,7 +86,7 @@ class ConsoleTest {
         passes(secure, "changes.test.js");
         passes(secure, "sign-in.test.js");
 
-        String audit = brokers.said(1);
+        String audit = Files.readString(directory.resolve("audit-1"));
         assertThat(audit.lines().filter(line -> line.contains("\"request\":\"/api/delete-topic\"")))
                 .singleElement()
                 .asString()
@@ -91,7 +94,7 @@ class ConsoleTest {
         assertThat(audit).doesNotContain("hush");
     }
 
-    private static void passes(Shell node, String tests) {
+    private static void passes(Shell node, String tests) throws Exception {
         assertThat(node.run(Duration.ofMinutes(10), "node", "--test-reporter=tap", tests)
                         .orFail())
                 .contains("# fail 0")
