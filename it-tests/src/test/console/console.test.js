@@ -10,7 +10,14 @@ import { CONSOLE, MARKUP, visitor } from "./visitor.js";
 const REBOUND = "rebound.test";
 const browser = await launch(`--host-resolver-rules=MAP ${REBOUND} ${new URL(CONSOLE).hostname}`);
 const { page, mishaps, open, sees, row, follow, press, column, picture, submit, markupCount } = await visitor(browser);
+const SCHEMA = { type: "record", name: "Shop", fields: [{ name: "town", type: "string" }] };
+const registry = createServer((request, answer) => {
+  const isKnown = request.url.startsWith("/schemas/ids/7");
+  answer.writeHead(isKnown ? 200 : 404, { "Content-Type": "application/json" });
+  answer.end(JSON.stringify(isKnown ? { schema: JSON.stringify(SCHEMA) } : { error_code: 40403, message: MARKUP }));
+}).listen(process.env.REGISTRY_PORT, "127.0.0.1");
 after(() => browser.close());
+after(() => registry.close().closeAllConnections());
 
 async function search(fields) {
   await open("records?topic=orders");
@@ -124,6 +131,13 @@ test("a record is a line, and a tree after a click", async () => {
   await value.getByText(/00000 +7b 22 73 .* {"schema"/).waitFor();
   await page.getByLabel("Keys as").selectOption("hex");
   await row("00 00 00 00 00 00 00 2a");
+});
+
+test("the registry decodes a record, or the record says why not", async () => {
+  await row('avro 7 {town: "Bern"}');
+  await page.getByRole("cell", { name: /schema 8 00 00 .*Bern/ }).click();
+  await page.getByRole("region", { name: "Value" }).locator(".banner").waitFor();
+  assert.equal(await markupCount(), 0);
 });
 
 test("an export has whole records, which produce reads", async () => {

@@ -130,5 +130,5 @@ function letters(all) {
 
 /** Says what is not shown of a part. @param {Shown | null} shown */
 export function shortfall(shown) {
-  return shown?.isCut ? `cut, ${bytes(shown.sizeBytes)} in all` : "";
+  return shown?.isCut || shown?.schema?.isCut ? `cut, ${bytes(shown.sizeBytes)} in all` : "";
 }

@@ -7,12 +7,12 @@ import { ask } from "./requests.js";
 /** @param {ShownRecord} record */
 function isCut({ key, value, headers, headerCount }) {
   const parts = [key, value, ...headers.flatMap((header) => [header.key, header.value])];
-  return headerCount > headers.length || parts.some((part) => part?.isCut || part?.schema?.isCut);
+  return headerCount > headers.length || parts.some((part) => part?.isCut);
 }
 
 /** The list has only the start of long records. @param {string} topic @param {ShownRecord} record */
 export async function inFull(topic, record) {
-  if (!isCut(record)) return record;
+  if (!isCut(record) && !record.key?.schema?.isCut && !record.value?.schema?.isCut) return record;
   const place = { topic, partition: String(record.partition), from: String(record.offset), alone: "true" };
   const [found] = (await ask("records", place)).records;
   if (found?.offset !== record.offset) throw new Error(`The record at offset ${record.offset} cannot be read now.`);

@@ -417,6 +417,7 @@ final class FrontArchitectureTest {
     @ArchTest
     static final ArchRule THE_CONSOLE_IS_A_CLIENT = mayUseOnly(
             "console",
+            ROOT + "schema",
             ROOT + "budget",
             ROOT + "access",
             ROOT + "gateway",

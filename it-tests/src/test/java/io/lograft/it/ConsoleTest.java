@@ -12,6 +12,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.TransactionalProducer;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.model.TopicPartition;
+import io.lograft.testing.FreePorts;
 import java.io.FileNotFoundException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -46,6 +48,8 @@ class ConsoleTest {
         Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
         node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
                 .orFail();
+        String registryPort = Integer.toString(FreePorts.one());
+        brokers.configure(1, "schema.registry.url=http://127.0.0.1:" + registryPort);
         brokers.configure(2, "console.enable=false");
         brokers.start(directory, "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
@@ -56,6 +60,7 @@ class ConsoleTest {
 
             passes(
                     node.with("CONSOLE", "http://" + brokers.httpAddress(1))
+                            .with("REGISTRY_PORT", registryPort)
                             .with("LOGRAFT_BOOTSTRAP", brokers.bootstrap()),
                     "console.test.js");
         }
@@ -140,6 +145,9 @@ class ConsoleTest {
                     "attempt-" + i, ByteBuffer.allocate(4).putInt(i).array());
         }
         producer.send(record);
+        // Avro in the registry's format: the string "Bern" under the schemas 7 and 8.
+        producer.send(ProducerRecord.of("formats", HexFormat.of().parseHex("0000000007084265726e")));
+        producer.send(ProducerRecord.of("formats", HexFormat.of().parseHex("0000000008084265726e")));
     }
 
     /** It stays open until the cluster's client is closed. */

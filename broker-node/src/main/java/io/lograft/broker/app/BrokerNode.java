@@ -203,7 +203,8 @@ public final class BrokerNode implements AutoCloseable {
                 security.visitors(),
                 ownClients,
                 readBudget,
-                security.unreadResponses());
+                security.unreadResponses(),
+                config.operations().decoder());
         endpoints = new Endpoints(
                 config.network(),
                 security,

@@ -12,6 +12,7 @@ import io.lograft.broker.http.Visitors;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,12 +42,19 @@ public final class ConsoleHandler implements AutoCloseable {
     private final UserClients clients;
     private final ReadBudget reading;
     private final UnreadResponses unread;
+    private final RecordDecoder decoder;
     private final ConsoleTurns requests = ConsoleTurns.fourAtATime(TURN_WAIT_MAX);
     private final ConsoleTurns searches = ConsoleTurns.oneAtATime(TURN_WAIT_MAX);
 
     /** Connects to its broker's gRPC address at the first request. */
     public ConsoleHandler(
-            ConsoleAccess access, Visitors visitors, OwnClients own, ReadBudget reading, UnreadResponses unread) {
+            ConsoleAccess access,
+            Visitors visitors,
+            OwnClients own,
+            ReadBudget reading,
+            UnreadResponses unread,
+            RecordDecoder decoder) {
+        this.decoder = decoder;
         this.access = access;
         this.visitors = visitors;
         this.clients = new UserClients(own);
@@ -143,7 +151,7 @@ public final class ConsoleHandler implements AutoCloseable {
 
     private Object search(Visit visit) {
         try (ReadBudget.Reading memory = reading.open(Tenant.of(visit.caller().identity()))) {
-            return new RecordScan(visit.cluster(), visit.query(), memory).run();
+            return new RecordScan(visit.cluster(), visit.query(), memory, decoder).run();
         }
     }
 

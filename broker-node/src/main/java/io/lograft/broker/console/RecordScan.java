@@ -1,6 +1,7 @@
 package io.lograft.broker.console;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
@@ -43,6 +44,7 @@ final class RecordScan {
     private final Lograft cluster;
     private final Query query;
     private final ReadMemory memory;
+    private final RecordDecoder decoder;
     private final RecordFilter filter;
     /** The page asks for one record, with as much of it as can be shown. */
     private final boolean isAlone;
@@ -53,7 +55,8 @@ final class RecordScan {
     private long recordsRead;
     private long bytesRead;
 
-    RecordScan(Lograft cluster, Query query, ReadMemory memory) {
+    RecordScan(Lograft cluster, Query query, ReadMemory memory, RecordDecoder decoder) {
+        this.decoder = decoder;
         this.memory = memory;
         this.cluster = cluster;
         this.query = query;
@@ -165,7 +168,8 @@ final class RecordScan {
         recordsRead++;
         bytesRead += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
         if (filter.admits(record)) {
-            hits.add(ShownRecord.json(record, isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST));
+            hits.add(
+                    ShownRecord.json(record, isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST, decoder));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.lograft.broker.console;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.schema.DecodedPart;
+import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
@@ -8,11 +10,12 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
  * A record as the console shows it: text where its bytes are UTF-8, else hexadecimal digits, and cut where it is long.
- * Pure.
+ * Blocks while the decoder fetches a schema.
  */
 final class ShownRecord {
     /** How many bytes of each part are shown, and how many headers. */
@@ -25,7 +28,7 @@ final class ShownRecord {
 
     private ShownRecord() {}
 
-    static Map<String, Object> json(ConsumerRecord record, Limits limits) {
+    static Map<String, Object> json(ConsumerRecord record, Limits limits, RecordDecoder decoder) {
         List<RecordHeader> all = record.headers();
         List<Map<String, Object>> headers = all.stream()
                 .limit(limits.headers())
@@ -39,10 +42,36 @@ final class ShownRecord {
                 "partition", record.partition(),
                 "offset", record.offset(),
                 "timestampMs", record.timestampMs(),
-                "key", bytes(record.keyBuffer(), limits.keyBytes()),
-                "value", bytes(record.valueBuffer(), limits.valueBytes()),
+                "key", part(record.keyBuffer(), decoder.key(record), limits.keyBytes()),
+                "value", part(record.valueBuffer(), decoder.value(record), limits.valueBytes()),
                 "headers", headers,
                 "headerCount", all.size());
+    }
+
+    /** The bytes stay beside what a schema makes of them, for other ways to read them and for the export. */
+    static Map<String, Object> part(ByteBuffer whole, DecodedPart decoded, int shownMax) {
+        Map<String, Object> shown = bytes(whole, shownMax);
+        switch (decoded) {
+            case DecodedPart.Plain _ -> {}
+            case DecodedPart.Undecoded why ->
+                shown.put("schema", Json.object("id", why.schemaId(), "problem", why.reason()));
+            case DecodedPart.Decoded record ->
+                shown.put(
+                        "schema",
+                        Json.object(
+                                "id", record.schemaId(),
+                                "format", record.format().name().toLowerCase(Locale.ROOT),
+                                "typeName", record.typeName(),
+                                "json",
+                                        record.json()
+                                                .substring(
+                                                        0,
+                                                        Math.min(
+                                                                shownMax,
+                                                                record.json().length())),
+                                "isCut", record.json().length() > shownMax));
+        }
+        return shown;
     }
 
     /** Null for null. A character that the cut goes through is left out. */

@@ -2,9 +2,8 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.HttpRegistry;
 import io.lograft.broker.schema.RecordDecoder;
-import java.util.Optional;
-
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The settings of this broker's place and role, and those that concern only operators.
