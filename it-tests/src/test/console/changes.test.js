@@ -155,7 +155,7 @@ test("a user is created, and gets a role, a password and a block", async () => {
   await newcomer.sees("is blocked");
   await begin("users", `Unblock ${USER}`, "unblock-user", user);
   await submit();
-  await row(`${USER} set`);
+  await gone(`${USER} blocked`);
   await newcomer.signIn(USER, `hush${USER}`);
   await newcomer.sees(`Sign out ${USER}`);
   await newcomer.page.close();

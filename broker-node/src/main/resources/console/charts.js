@@ -4,6 +4,12 @@ import { time } from "./format.js";
 
 /** @typedef {{ name: string, values: (number | null)[] }} Line */
 /** @typedef {{ endMs: number, stepMs: number, steps: number }} Span the newest steps of the lines, which are drawn */
+/**
+ * @typedef {object} Look
+ * @property {(value: number) => string} unit
+ * @property {string} none what stands in place of lines
+ * @property {number[]} [sizes] of the units in which the axis is round, if they are not powers of ten
+ */
 
 const HEIGHT = 100;
 const COLOURS = 6;
@@ -12,10 +18,9 @@ const COLOURS = 6;
  * @param {string} title
  * @param {Line[]} lines
  * @param {Span} span
- * @param {(value: number) => string} unit
- * @param {string} none what stands in place of lines
+ * @param {Look} look
  */
-export function chart(title, lines, span, unit, none) {
+export function chart(title, lines, span, { unit, none, sizes = [1] }) {
   const drawn = lines
     .map(({ name, values }) => ({ name, values: values.slice(-span.steps) }))
     .filter(({ values }) => values.some((value) => value !== null));
@@ -24,7 +29,8 @@ export function chart(title, lines, span, unit, none) {
 
   const last = span.steps - 1;
   const peak = Math.max(...drawn.flatMap(({ values }) => values.map((value) => value ?? 0)));
-  const top = roundUp(peak);
+  const size = sizes.findLast((one) => one <= peak) ?? 1;
+  const top = roundUp(peak / size) * size;
   /** @param {number} step */
   const timeOf = (step) => time(span.endMs - (last - step) * span.stepMs);
   const cursor = svg("line", { class: "cursor", y1: "0", y2: String(HEIGHT), x1: "-9", x2: "-9" });

@@ -4,7 +4,7 @@ import { el } from "./elements.js";
 import { bytes, count, duration, rate } from "./format.js";
 import { live } from "./requests.js";
 
-/** @import { Line } from "./charts.js" */
+/** @import { Line, Look } from "./charts.js" */
 /** @import { Params } from "./elements.js" */
 
 const REFRESH_MS = 10_000;
@@ -15,7 +15,7 @@ const NO_TRAFFIC = "No traffic in the last hour.";
 const NO_LAG = "No lag in the last hour.";
 
 /** @typedef {(series: Series[]) => Line[]} Lines */
-/** @typedef {{ title: string, lines: Lines, unit: (value: number) => string, none: string }} Chart */
+/** @typedef {Look & { title: string, lines: Lines }} Chart */
 
 /** @param {number} one @param {number} other */
 const sum = (one, other) => one + other;
@@ -90,6 +90,7 @@ export const lagTime = (name) => ({
   title: "Lag in time",
   lines: by("lag_seconds", name, Math.max),
   unit: (seconds) => duration(seconds * 1000),
+  sizes: [1, 60, 3600, 86_400],
   none: NO_LAG,
 });
 
@@ -122,11 +123,7 @@ export function lastHour({ broker, ...subject }, left, ...charts) {
       isIncomplete ? "There are more active topics and groups than the brokers keep a history for." : "",
     ].filter((note) => note !== "");
     return [
-      el(
-        "div",
-        { class: "charts" },
-        ...charts.map((one) => chart(one.title, one.lines(series), span, one.unit, one.none)),
-      ),
+      el("div", { class: "charts" }, ...charts.map((one) => chart(one.title, one.lines(series), span, one))),
       notes.length > 0 ? el("p", { class: "faint" }, notes.join(" ")) : "",
     ];
   };
