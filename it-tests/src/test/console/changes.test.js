@@ -118,7 +118,7 @@ test("a group's offsets are reset and deleted, and then the group", async () => 
   await begin(address, `Reset offsets of ${group}`, "reset", { group, offsets: "hostile:0=1" });
   await refused({ to: "latest", topic: MARKUP }, "has committed nothing in <img");
   await submit({ topic: "hostile" });
-  await row("hostile-0 0 5");
+  await page.getByRole("dialog").getByRole("row", { name: "hostile-0 0 5" }).waitFor();
   await submit();
   await row("hostile-0 5 5 0");
 
