@@ -297,8 +297,10 @@ public final class QueuePartition {
         }
         if (scan.isAtLimit() && scan.next < log.endOffset()) {
             return openCount() + " records and keys are unfinished, and "
-                    + (memoryRecordsMax < policy.openMax() ? "the broker's heap" : "share.partition.max.open.records")
-                    + " allows no more; later records wait in the log";
+                    + (memoryRecordsMax < policy.openMax()
+                            ? "the broker's heap allows"
+                            : "share.partition.max.open.records allows")
+                    + " no more; later records wait in the log";
         }
         return scan.rules.equals(policy.rules())
                 ? ""
