@@ -337,13 +337,19 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule GROUPS_ARE_PURE = classes()
             .that()
-            .resideInAnyPackage(ROOT + "group", ROOT + "group.classic", ROOT + "group.consumer", ROOT + "group.assign")
+            .resideInAnyPackage(
+                    ROOT + "group",
+                    ROOT + "group.classic",
+                    ROOT + "group.consumer",
+                    ROOT + "group.share",
+                    ROOT + "group.assign")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + "group",
                     ROOT + "group.classic",
                     ROOT + "group.consumer",
+                    ROOT + "group.share",
                     ROOT + "group.assign",
                     "io.lograft.model",
                     "com.google.re2j",

@@ -234,6 +234,7 @@ final class FrontArchitectureTest {
             ROOT + "kafka.mapping",
             ROOT + "kafka.produce",
             ROOT + "kafka.security",
+            ROOT + "kafka.share",
             ROOT + "kafka.transaction",
             ROOT + "metrics",
             ROOT + "service",
@@ -333,6 +334,20 @@ final class FrontArchitectureTest {
             ROOT + "kafka.mapping",
             ROOT + "kafka.transaction",
             ROOT + "service");
+
+    @ArchTest
+    static final ArchRule KAFKAS_SHARE_GROUPS = kafkaMayUseOnly(
+            "kafka.share",
+            ROOT + "access",
+            ROOT + "budget",
+            ROOT + "group",
+            ROOT + "kafka.connection",
+            ROOT + "kafka.fetch",
+            ROOT + "kafka.mapping",
+            ROOT + "metrics",
+            ROOT + "queue",
+            ROOT + "service",
+            "io.lograft.access");
 
     @ArchTest
     static final ArchRule KAFKAS_ADMINISTRATION = kafkaMayUseOnly(

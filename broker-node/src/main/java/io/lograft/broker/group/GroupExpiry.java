@@ -139,7 +139,7 @@ final class GroupExpiry {
     List<GroupRecord> removal(String groupId) {
         List<GroupRecord> records = new ArrayList<>(offsets.removal(groupId));
         // The log may know it as a group of either kind, if it was one after the other.
-        for (GroupKind kind : GroupKind.values()) {
+        for (GroupKind kind : List.of(GroupKind.CLASSIC, GroupKind.CONSUMER)) {
             records.add(new GroupRemoved(groupId, kind));
         }
         return records;

@@ -5,7 +5,10 @@ public enum GroupKind {
     /** One of the members. */
     CLASSIC("classic"),
     /** The coordinator. */
-    CONSUMER("consumer");
+    CONSUMER("consumer"),
+
+    /** The coordinator, and a partition may have several members. Such a group is a queue, and has no offsets. */
+    SHARE("share");
 
     private final String word;
 

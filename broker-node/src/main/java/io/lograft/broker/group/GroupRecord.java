@@ -18,6 +18,27 @@ public sealed interface GroupRecord {
     record ConsumerMember(String groupId, String memberId, Optional<ConsumerMemberState> state)
             implements GroupRecord {}
 
+    /** A change of a share group. */
+    sealed interface OfShareGroup extends GroupRecord {}
+
+    /** A share group exists, and has this group epoch. */
+    record ShareEpoch(String groupId, int epoch) implements OfShareGroup {}
+
+    /** A member of a share group; empty if it has left. Its assignment is not stored. */
+    record ShareMember(String groupId, String memberId, Optional<ShareMemberState> state) implements OfShareGroup {}
+
+    /**
+     * A member of a share group.
+     *
+     * @param topics sorted, without repetition
+     */
+    record ShareMemberState(
+            MemberIdentity identity, List<String> topics, boolean readsAllPartitions, int sessionMs, long joinedAtMs) {
+        public ShareMemberState {
+            topics = topics.stream().distinct().sorted().toList();
+        }
+    }
+
     /** A group's committed offset in a partition; empty removes it. */
     record Offset(String groupId, PartitionId partition, Optional<CommittedOffset> committed) implements GroupRecord {}
 

@@ -22,6 +22,14 @@ public sealed interface GroupReply {
                     .because(RefusalReason.GROUP_FULL);
         }
 
+        /** For a request about a share group whose name a consumer group has. */
+        public static Refused noShareGroup(String groupId) {
+            return new Refused(
+                    ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                    "'" + groupId + "' is a consumer group, not a queue (a share group): choose another name, or"
+                            + " delete that group");
+        }
+
         public Refused because(RefusalReason why) {
             return new Refused(code, message, Optional.of(why));
         }
@@ -52,7 +60,7 @@ public sealed interface GroupReply {
     /** To Sync. */
     record Synced(Bytes assignment) implements GroupReply {}
 
-    /** To ConsumerHeartbeat: the partitions that the member may read now. */
+    /** To ConsumerHeartbeat and ShareHeartbeat: the partitions that the member may read now. */
     record Assigned(int memberEpoch, Set<PartitionId> assignment, int heartbeatIntervalMs) implements GroupReply {
         public Assigned {
             assignment = Set.copyOf(assignment);

@@ -196,6 +196,42 @@ public sealed interface GroupRequest {
     /** Delete the group and its offsets; refused while it has members or pending offsets. */
     record Delete(String groupId) implements GroupRequest {}
 
+    /** A request that only a share group serves. */
+    sealed interface ToShareGroup extends GroupRequest {}
+
+    /**
+     * A member of a share group joins, stays or leaves.
+     *
+     * @param memberEpoch {@link ConsumerHeartbeat#JOINING}, {@link ConsumerHeartbeat#LEAVING}, or the epoch of the last
+     *     answer
+     * @param topics empty if the subscription is the same as before
+     * @param readsAllPartitions true for a member that takes no part in the assignment
+     */
+    record ShareHeartbeat(
+            String groupId,
+            MemberIdentity identity,
+            int memberEpoch,
+            Optional<List<String>> topics,
+            boolean readsAllPartitions,
+            ShareLimits limits)
+            implements ToShareGroup {}
+
+    /** The settings of a share group, which may change while it runs. */
+    record ShareLimits(int sessionMs, int heartbeatMs, int membersMax) {}
+
+    /** An operator's step. It is answered with the group's description, and a deletion with {@code Done}. */
+    record ChangeShareGroup(String groupId, Step step) implements ToShareGroup {
+        public enum Step {
+            /** Creates the group if it is missing. */
+            CREATE,
+            /** Keeps members from joining while the queue's state is changed; refused if the group has members. */
+            LOCK,
+            UNLOCK,
+            /** Refused if the group has members. */
+            DELETE
+        }
+    }
+
     /** A member as it names itself: {@code generation} is the generation or member epoch that it knows. */
     record MemberRef(String memberId, String instanceId, int generation) {
         public static final MemberRef OUTSIDER = new MemberRef("", "", -1);

@@ -52,7 +52,7 @@ public final class GroupShard {
 
     private TopicCatalog topics;
 
-    /** Makes groups of either kind, without members. */
+    /** Makes groups of any kind, without members. */
     public interface GroupFactory {
         Group create(String groupId, GroupKind kind);
     }
@@ -82,6 +82,8 @@ public final class GroupShard {
                 groupOf(consumer.groupId(), GroupKind.CONSUMER).replay(consumer);
             case ConsumerMember member ->
                 groupOf(member.groupId(), GroupKind.CONSUMER).replay(member);
+            case GroupRecord.OfShareGroup share ->
+                groupOf(share.groupId(), GroupKind.SHARE).replay(share);
             case GroupRemoved removed ->
                 groups.computeIfPresent(
                         removed.groupId(), (id, group) -> group.kind() == removed.kind() ? null : group);
@@ -141,7 +143,15 @@ public final class GroupShard {
     }
 
     private void decide(long requestId, GroupRequest request, Turn turn) {
+        if (isShareGroup(request.groupId()) && isForConsumerGroups(request)) {
+            turn.refuse(
+                    requestId,
+                    ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                    "'" + request.groupId() + "' is a queue (a share group), not a consumer group");
+            return;
+        }
         switch (request) {
+            case GroupRequest.ToShareGroup share -> dispatchToShareGroup(requestId, share, turn);
             case CommitOffsets commit ->
                 turn.reply(requestId, CommitHandler.commit(commit, groups.get(commit.groupId()), pending, turn));
             case GroupRequest.CommitInTransaction commit ->
@@ -159,6 +169,39 @@ public final class GroupShard {
             case GroupRequest.Sync sync -> dispatch(requestId, sync, GroupKind.CLASSIC, turn);
             case GroupRequest.Heartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CLASSIC, turn);
             case GroupRequest.Leave leave -> dispatch(requestId, leave, GroupKind.CLASSIC, turn);
+        }
+    }
+
+    private boolean isShareGroup(String groupId) {
+        Group group = groups.get(groupId);
+        return group != null && group.kind() == GroupKind.SHARE;
+    }
+
+    /** A plain deletion is among these, because it would leave the queue's state behind. */
+    private static boolean isForConsumerGroups(GroupRequest request) {
+        return !(request instanceof GroupRequest.ToShareGroup
+                || request instanceof Describe
+                || request instanceof FetchOffsets
+                || request instanceof GroupRequest.FetchStableOffsets
+                || request instanceof GroupRequest.EndTransaction);
+    }
+
+    /** Even an empty consumer group keeps its name, because its offsets would be lost otherwise. */
+    private void dispatchToShareGroup(long requestId, GroupRequest.ToShareGroup request, Turn turn) {
+        String groupId = request.groupId();
+        if (isShareGroup(groupId)) {
+            groups.get(groupId).handle(requestId, request, turn);
+        } else if (!topics.hasKafkaParity()) {
+            turn.refuse(requestId, ErrorCode.INVALID_REQUEST, InternalTopic.QUEUES.refusalBeforeUpgrade());
+        } else if (exists(groupId)) {
+            turn.reply(requestId, GroupReply.Refused.noShareGroup(groupId));
+        } else {
+            Group created = factory.create(groupId, GroupKind.SHARE);
+            groups.put(groupId, created);
+            created.handle(requestId, request, turn);
+            if (!turn.hasAppended) {
+                groups.remove(groupId);
+            }
         }
     }
 
@@ -368,9 +411,10 @@ public final class GroupShard {
         return groupIds.stream().map(this::overview).toList();
     }
 
-    /** The same groups with their positions. */
+    /** The consumer groups among them, with their positions. */
     public Collection<GroupStanding> standings() {
         return list().stream()
+                .filter(group -> group.kind() != GroupKind.SHARE)
                 .map(group -> new GroupStanding(
                         group.groupId(),
                         group.members().size(),

@@ -47,6 +47,9 @@ import io.lograft.broker.kafka.security.Denials;
 import io.lograft.broker.kafka.security.QuotaHandlers;
 import io.lograft.broker.kafka.security.RequestRules;
 import io.lograft.broker.kafka.security.ScramHandlers;
+import io.lograft.broker.kafka.share.ShareMemberHandlers;
+import io.lograft.broker.kafka.share.ShareOffsetHandlers;
+import io.lograft.broker.kafka.share.ShareRecordHandlers;
 import io.lograft.broker.kafka.transaction.TransactionAdminHandlers;
 import io.lograft.broker.kafka.transaction.TransactionHandlers;
 import io.lograft.broker.kafka.transaction.TransactionOffsetsHandler;
@@ -63,6 +66,7 @@ import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.ShareGroups;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.TransactionCoordination;
@@ -113,6 +117,7 @@ public final class KafkaService {
             LeaderOffsets offsets,
             LeaderDeletions deletions,
             GroupCoordination groups,
+            ShareGroups shareGroups,
             TransactionCoordination transactions,
             PartitionChanges changes,
             QuorumReader quorum,
@@ -143,19 +148,19 @@ public final class KafkaService {
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
         TopicCreation creation = new TopicCreation(
                 parts.topics().changes(), batches, parts.topics().areMadeWhenUsed());
+        FetchMemory fetchMemory = new FetchMemory(fetchBytes);
         handlers.put(ApiKeys.METADATA, new MetadataHandler(cluster, creation));
         handlers.put(ApiKeys.PRODUCE, new ProduceHandler(cluster, parts.intakes(), parts.limits()));
         handlers.put(ApiKeys.DESCRIBE_PRODUCERS, new ProducersHandler(cluster, parts.replicas()));
         handlers.put(
                 ApiKeys.FETCH,
                 new FetchHandler(
-                        new FetchHandler.Environment(
-                                cluster, parts.reader(), new FetchMemory(fetchBytes), parts.metrics()),
-                        readers));
+                        new FetchHandler.Environment(cluster, parts.reader(), fetchMemory, parts.metrics()), readers));
         handlers.put(ApiKeys.LIST_OFFSETS, new OffsetsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new EpochEndsHandler(cluster, parts.offsets()));
         handlers.put(ApiKeys.FIND_COORDINATOR, new CoordinatorHandler(cluster, parts.groups(), parts.transactions()));
         addGroups(parts.groups());
+        addShareGroups(parts, fetchMemory);
         addTransactions(parts);
         addAdministration(parts);
         addSecurity();
@@ -176,6 +181,20 @@ public final class KafkaService {
         handlers.put(ApiKeys.OFFSET_FETCH, offsets::fetch);
         handlers.put(ApiKeys.OFFSET_DELETE, new OffsetDeletionHandler(cluster, groups));
         handlers.put(ApiKeys.CONSUMER_GROUP_DESCRIBE, new ConsumerGroupDescriptions(cluster, groups));
+    }
+
+    private void addShareGroups(Parts parts, FetchMemory fetchMemory) {
+        ShareMemberHandlers members = new ShareMemberHandlers(cluster, parts.shareGroups());
+        ShareOffsetHandlers offsets = new ShareOffsetHandlers(cluster, parts.shareGroups());
+        ShareRecordHandlers records = new ShareRecordHandlers(new ShareRecordHandlers.Environment(
+                cluster, parts.shareGroups().queues(), fetchMemory, parts.metrics()));
+        handlers.put(ApiKeys.SHARE_GROUP_HEARTBEAT, members::heartbeat);
+        handlers.put(ApiKeys.SHARE_GROUP_DESCRIBE, members::describe);
+        handlers.put(ApiKeys.SHARE_FETCH, records::fetch);
+        handlers.put(ApiKeys.SHARE_ACKNOWLEDGE, records::acknowledge);
+        handlers.put(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, offsets::describe);
+        handlers.put(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, offsets::alter);
+        handlers.put(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, offsets::delete);
     }
 
     private void addTransactions(Parts parts) {
@@ -203,7 +222,7 @@ public final class KafkaService {
                 parts.settings().sources());
         PartitionHandlers partitions = new PartitionHandlers(cluster, parts.changes(), batches);
         LogDirHandlers directories = new LogDirHandlers(cluster, parts.directories());
-        GroupAdminHandlers groups = new GroupAdminHandlers(parts.groups());
+        GroupAdminHandlers groups = new GroupAdminHandlers(parts.groups(), parts.shareGroups());
         handlers.put(ApiKeys.DESCRIBE_CLUSTER, new ClusterHandler(cluster));
         handlers.put(ApiKeys.DESCRIBE_QUORUM, new QuorumHandler(parts.quorum()));
         handlers.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new TopicDescriptions(cluster));

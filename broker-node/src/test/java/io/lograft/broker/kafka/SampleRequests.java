@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -38,6 +39,10 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -222,6 +227,37 @@ public final class SampleRequests {
                         .setRebalanceTimeoutMs(10_000)
                         .setSubscribedTopicNames(List.of(TOPIC))
                         .setTopicPartitions(List.of());
+            case SHARE_GROUP_HEARTBEAT ->
+                new ShareGroupHeartbeatRequestData()
+                        .setGroupId("queue")
+                        .setMemberId("m")
+                        .setSubscribedTopicNames(List.of(TOPIC));
+            case SHARE_GROUP_DESCRIBE -> new ShareGroupDescribeRequestData().setGroupIds(List.of("queue", GROUP));
+            case SHARE_FETCH -> {
+                var topic = new ShareFetchRequestData.FetchTopic().setTopicId(ID);
+                topic.partitions().add(new ShareFetchRequestData.FetchPartition());
+                var request = new ShareFetchRequestData()
+                        .setGroupId("queue")
+                        .setMemberId("m")
+                        .setMaxRecords(1);
+                request.topics().add(topic);
+                yield request;
+            }
+            case SHARE_ACKNOWLEDGE ->
+                new ShareAcknowledgeRequestData()
+                        .setGroupId("queue")
+                        .setMemberId("m")
+                        .setShareSessionEpoch(1);
+            case DESCRIBE_SHARE_GROUP_OFFSETS ->
+                new DescribeShareGroupOffsetsRequestData()
+                        .setGroups(List.of(
+                                new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
+                                        .setGroupId("queue")
+                                        .setTopics(List.of(
+                                                new DescribeShareGroupOffsetsRequestData
+                                                                .DescribeShareGroupOffsetsRequestTopic()
+                                                        .setTopicName(TOPIC)
+                                                        .setPartitions(List.of(0, 9))))));
             case DESCRIBE_ACLS ->
                 new DescribeAclsRequest.Builder(AclBindingFilter.ANY)
                         .build(version)

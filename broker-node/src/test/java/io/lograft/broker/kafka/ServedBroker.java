@@ -13,6 +13,7 @@ import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -28,6 +29,7 @@ import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.ShareGroups;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
@@ -73,6 +75,7 @@ public final class ServedBroker implements AutoCloseable {
     private final FuzzedBroker broker = new FuzzedBroker();
     private final FuzzedMetadata metadata = new FuzzedMetadata();
     private final List<Submitted> submitted = new ArrayList<>();
+    private final ScriptedQueues queues = new ScriptedQueues();
     private final KafkaService service;
     private GroupCoordinators coordinators;
     private int leaderEpoch = FuzzedBroker.LEADER_EPOCH;
@@ -92,6 +95,10 @@ public final class ServedBroker implements AutoCloseable {
     /** Its fetches read from this source. */
     public ServedBroker(long memoryBytes, ReadSource source) {
         service = service(memoryBytes, source);
+    }
+
+    public ScriptedQueues queues() {
+        return queues;
     }
 
     public FuzzedMetadata metadata() {
@@ -126,6 +133,7 @@ public final class ServedBroker implements AutoCloseable {
         AtomicLong producerIds = new AtomicLong();
         SettingSources settings =
                 new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
+        GroupCoordination groups = new GroupCoordination(coordinators, offsetsTopic, barrier);
         return new KafkaService(
                 new KafkaService.Parts(
                         state,
@@ -140,7 +148,8 @@ public final class ServedBroker implements AutoCloseable {
                         broker.reader(new Cluster(), source),
                         new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),
                         new LeaderDeletions(state, broker.registry(), this::leadership, barrier),
-                        new GroupCoordination(coordinators, offsetsTopic, barrier),
+                        groups,
+                        new ShareGroups(groups, queues),
                         new TransactionCoordination(
                                 transactions,
                                 coordinators,
@@ -249,6 +258,7 @@ public final class ServedBroker implements AutoCloseable {
         return switch (kind) {
             case CLASSIC -> new ClassicGroup(groupId);
             case CONSUMER -> new ConsumerGroup(groupId);
+            case SHARE -> new ShareGroup(groupId);
         };
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.TransactionsWithMaxInFlightOneTest;
+import org.apache.kafka.clients.consumer.ShareConsumerTest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.test.api.ClusterConfig;
 
@@ -32,6 +33,7 @@ record ClusterShape(
             "min.insync.replicas", "1",
             "offsets.topic.num.partitions", "1",
             "transaction.state.log.num.partitions", "3",
+            "share.coordinator.state.topic.num.partitions", "3",
             "group.min.session.timeout.ms", "100",
             "group.initial.rebalance.delay.ms", "10");
 
@@ -40,6 +42,11 @@ record ClusterShape(
             "auto.create.topics.enable",
             "default.replication.factor",
             "group.max.size",
+            "group.share.delivery.count.limit",
+            "group.share.max.share.sessions",
+            "group.share.max.size",
+            "group.share.partition.max.record.locks",
+            "group.share.record.lock.duration.ms",
             "log.cleanup.policy",
             "message.max.bytes",
             "num.partitions",
@@ -61,8 +68,10 @@ record ClusterShape(
         });
         Protection protection = protection(config, test);
         // These get no more brokers than they ask for. The tests of ACLs expect every broker to know a change at once,
-        // and the other one counts the brokers.
-        boolean isExact = protection != Protection.OPEN || test == TransactionsWithMaxInFlightOneTest.class;
+        // one test counts the brokers, and share consumers expect one session.
+        boolean isExact = protection != Protection.OPEN
+                || test == TransactionsWithMaxInFlightOneTest.class
+                || test == ShareConsumerTest.class;
         return new ClusterShape(
                 isExact ? config.numBrokers() : Math.max(BROKERS_MIN, config.numBrokers()),
                 config.numDisksPerBroker() > 1,

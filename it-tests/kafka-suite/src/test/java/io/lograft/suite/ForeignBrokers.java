@@ -1,12 +1,16 @@
 package io.lograft.suite;
 
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import kafka.server.KafkaBroker;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.test.NoRetryException;
 
 /** Brokers of other processes. A test can ask for their ids and whether they run, but cannot look into them. */
@@ -24,11 +28,31 @@ final class ForeignBrokers {
             if (method.getName().equals("isShutdown")) {
                 return !isAlive.test(id);
             }
-            // Kafka's tests go on asking after any other exception.
-            throw new NoRetryException(
-                    new UnsupportedOperationException("the test needs a broker's inside: " + method.getName()));
+            if (method.getName().equals("metadataCache")) {
+                return metadata(id, isAlive);
+            }
+            throw needsInside(method);
         };
-        return (KafkaBroker)
-                Proxy.newProxyInstance(KafkaBroker.class.getClassLoader(), new Class<?>[] {KafkaBroker.class}, answers);
+        return proxy(KafkaBroker.class, answers);
+    }
+
+    /** The tests of share consumers wait until a broker knows any live broker, which a ready one does. */
+    private static MetadataCache metadata(int id, IntPredicate isAlive) {
+        return proxy(MetadataCache.class, (cache, method, arguments) -> {
+            if (method.getName().equals("getAliveBrokerNodes")) {
+                return isAlive.test(id) ? List.of(new Node(id, "", 0)) : List.of();
+            }
+            throw needsInside(method);
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler answers) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
+    }
+
+    /** Kafka's tests go on asking after any other exception. */
+    private static NoRetryException needsInside(Method method) {
+        return new NoRetryException(
+                new UnsupportedOperationException("the test needs a broker's inside: " + method.getName()));
     }
 }

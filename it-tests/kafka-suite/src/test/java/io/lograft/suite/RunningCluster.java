@@ -13,12 +13,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 
 /** The brokers of one shape, which many tests use one after the other. For one thread. */
@@ -121,11 +126,31 @@ final class RunningCluster {
                     .map(GroupListing::groupId)
                     .toList();
             admin.deleteConsumerGroups(groups).all().get();
+            clearGroupSettings();
             if (security.isPresent()) {
                 admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
             }
             return true;
         });
+    }
+
+    /** They outlast their groups, and the tests use the same few names. */
+    private void clearGroupSettings() throws ExecutionException, InterruptedException {
+        Map<ConfigResource, Collection<AlterConfigOp>> removals = new LinkedHashMap<>();
+        Collection<ConfigResource> groups = admin.listConfigResources(
+                        Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
+                .all()
+                .get();
+        admin.describeConfigs(groups)
+                .all()
+                .get()
+                .forEach((group, settings) -> removals.put(
+                        group,
+                        settings.entries().stream()
+                                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG)
+                                .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.DELETE))
+                                .toList()));
+        admin.incrementalAlterConfigs(removals).all().get();
     }
 
     private void end() {

@@ -119,7 +119,7 @@ class KafkaAnswersTest {
                 .get();
 
         assertThat(admin.describeFeatures().featureMetadata().get().finalizedFeatures())
-                .containsOnlyKeys("metadata.version", "group.version", "transaction.version");
+                .containsOnlyKeys("metadata.version", "group.version", "transaction.version", "share.version");
         assertThat(admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
                         .authorizedOperations()
                         .get())

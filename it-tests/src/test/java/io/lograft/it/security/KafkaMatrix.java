@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
 import io.lograft.model.TopicId;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
@@ -19,12 +21,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -63,6 +69,13 @@ abstract class KafkaMatrix {
             FindCoordinator DescribeGroups ConsumerGroupDescribe | describe group:g | *=g
             JoinGroup SyncGroup Heartbeat LeaveGroup | read group:g
             ConsumerGroupHeartbeat | read group:g, describe matrix
+            ShareGroupHeartbeat | read group:q, describe matrix | group_id=q member_epoch=9
+            ShareFetch | read group:q, read matrix | group_id=q max_records=1 acknowledgement_batches=none forgotten_topics_data=none
+            ShareAcknowledge | read group:q | group_id=q
+            ShareGroupDescribe | describe group:q | *=q
+            DescribeShareGroupOffsets | describe group:q, describe matrix | group_id=q
+            AlterShareGroupOffsets | read group:q, read matrix | group_id=q partition_index=9
+            DeleteShareGroupOffsets | delete group:q, read matrix | group_id=q
             OffsetCommit | read group:g, read matrix
             OffsetFetch | describe group:g, describe matrix
             OffsetFetch | describe group:matrix-group, describe matrix | group_id=matrix-group | committedOffset=1
@@ -188,6 +201,65 @@ abstract class KafkaMatrix {
         Map<String, Object> settings = new HashMap<>(cluster.kafkaSettings(user));
         settings.put("transactional.id", id);
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    /** The leases last an hour, so only the denial can return the first record. */
+    @Test
+    void aShareConsumerThatLosesItsRightGetsNoMoreRecordsAndItsLeasesReturn() throws Exception {
+        TopicId id = Matrix.prepare(cluster);
+        AccessRule read = AccessRule.allow("worker", Operation.READ, Matrix.TOPIC);
+        cluster.put(read, AccessRule.allow("worker", Operation.READ, "group:jobs"));
+        Map<String, String> fetch = new HashMap<>(Map.of(
+                "*", "jobs",
+                "topic_id", new Uuid(id.high(), id.low()).toString(),
+                "max_records", "1",
+                "max_wait_ms", "200",
+                "acknowledgement_batches", "none",
+                "forgotten_topics_data", "none"));
+        try (Admin admin = Admin.create(cluster.kafkaSettings(cluster.files.root()))) {
+            admin.incrementalAlterConfigs(Map.of(
+                            new ConfigResource(ConfigResource.Type.GROUP, "jobs"),
+                            Stream.of(
+                                            new ConfigEntry("share.auto.offset.reset", "earliest"),
+                                            new ConfigEntry("share.record.lock.duration.ms", "3600000"))
+                                    .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+                                    .toList()))
+                    .all()
+                    .get();
+            Eventually.holds(
+                    Operator.WAIT,
+                    "broker 1 knows the group's settings",
+                    () -> fetchNothing(fetch).contains("3600000"));
+        }
+
+        try (KafkaWire worker = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.certified("worker"));
+                KafkaWire other = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.files.root())) {
+            fetchUntil(worker, fetch, "firstOffset=0");
+
+            cluster.admin().admin().access().alter(List.of(), List.of(read));
+            assertThat(fetchUntil(worker, fetch, "errorCode=29")).doesNotContain("firstOffset");
+
+            fetch.put("member_id", "other");
+            assertThat(fetchUntil(other, fetch, "firstOffset=0")).contains("deliveryCount=2");
+        }
+    }
+
+    /** Asks for no records, so that the queue does not start. */
+    private String fetchNothing(Map<String, String> fetch) throws Exception {
+        Map<String, String> fields = new HashMap<>(fetch);
+        fields.putAll(Map.of("max_records", "0", "member_id", "idle"));
+        try (KafkaWire wire = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.files.root())) {
+            return wire.ask(ApiKeys.SHARE_FETCH, (short) 2, fields).toString();
+        }
+    }
+
+    private static String fetchUntil(KafkaWire wire, Map<String, String> fields, String text) {
+        AtomicReference<String> answer = new AtomicReference<>();
+        Eventually.holds(Operator.WAIT, "a share fetch is answered with " + text, () -> {
+            answer.set(wire.ask(ApiKeys.SHARE_FETCH, (short) 2, fields).toString());
+            return answer.get().contains(text);
+        });
+        return answer.get();
     }
 
     @Test

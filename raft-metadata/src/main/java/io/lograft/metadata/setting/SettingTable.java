@@ -783,6 +783,11 @@ public final class SettingTable {
             .byDefault(1_000)
             .described("The greatest number of members in a share group.");
 
+    public static final Setting<Integer> SHARE_SESSIONS_MAX = broker(
+                    QUEUES, "group.share.max.share.sessions", intsFrom(1))
+            .byDefault(10_000)
+            .described("How many of Kafka's share consumers can fetch from this broker at a time.");
+
     public static final Setting<Integer> SHARE_STATE_PARTITIONS = broker(
                     QUEUES, "share.coordinator.state.topic.num.partitions", ints(1, 10_000))
             .byDefault(16)

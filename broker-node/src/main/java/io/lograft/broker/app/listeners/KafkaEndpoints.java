@@ -86,6 +86,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                         services.offsets(),
                         services.deletions(),
                         services.groups(),
+                        services.shareGroups(),
                         services.transactions(),
                         services.changes(),
                         services.quorum(),

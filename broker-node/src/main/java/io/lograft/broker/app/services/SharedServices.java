@@ -18,6 +18,7 @@ import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.ShareGroups;
 import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
@@ -119,6 +120,10 @@ public record SharedServices(
                         config.replicationFactor(),
                         config.segmentBytes(),
                         parts.config().topics()));
+    }
+
+    public ShareGroups shareGroups() {
+        return new ShareGroups(groups, queues);
     }
 
     private static QueueLeaders queues(NodeServices.Parts parts, QueueLeaders.Local local) {

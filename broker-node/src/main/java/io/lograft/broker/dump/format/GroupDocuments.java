@@ -25,6 +25,9 @@ public final class GroupDocuments {
                         "epoch", group.epoch(),
                         "writtenAtMs", group.writtenAtMs());
             case GroupRecord.ConsumerMember member -> member(member);
+            case GroupRecord.ShareEpoch group ->
+                fields("type", "share-group", "groupId", group.groupId(), "epoch", group.epoch());
+            case GroupRecord.ShareMember member -> shareMember(member);
             case GroupRecord.Offset offset -> offset(offset);
             case GroupRecord.PendingOffset offset -> pendingOffset(offset);
             case GroupRecord.TransactionEnded ended -> transactionEnded(ended);
@@ -76,6 +79,17 @@ public final class GroupDocuments {
             if (known.isClassic()) {
                 fields.put("isClassic", true);
             }
+        });
+        return fields;
+    }
+
+    private static Map<String, Object> shareMember(GroupRecord.ShareMember member) {
+        Map<String, Object> fields =
+                fields("type", "share-member", "groupId", member.groupId(), "memberId", member.memberId());
+        fields.put("isRemoved", member.state().isEmpty());
+        member.state().ifPresent(known -> {
+            fields.put("clientId", known.identity().clientId());
+            fields.put("topics", known.topics());
         });
         return fields;
     }

@@ -74,6 +74,7 @@ public final class ClassicGroup implements Group {
             case GroupRequest.Heartbeat heartbeat -> heartbeatHandler.handle(requestId, heartbeat, context);
             case GroupRequest.Leave leave -> leaveHandler.handle(requestId, leave, context);
             case GroupRequest.ConsumerHeartbeat other -> throw misdirected(other);
+            case GroupRequest.ToShareGroup other -> throw misdirected(other);
             case GroupRequest.CommitOffsets other -> throw misdirected(other);
             case GroupRequest.CommitInTransaction other -> throw misdirected(other);
             case GroupRequest.EndTransaction other -> throw misdirected(other);

@@ -174,6 +174,7 @@ public final class ConsumerGroup implements Group {
             case GroupRecord.ConsumerGroup group -> membership.replay(group);
             case GroupRecord.ConsumerMember member -> membership.replay(member);
             case GroupRecord.ClassicGroup other -> throw wrongKind(other);
+            case GroupRecord.OfShareGroup other -> throw wrongKind(other);
             case GroupRecord.Offset other -> throw wrongKind(other);
             case GroupRecord.PendingOffset other -> throw wrongKind(other);
             case GroupRecord.TransactionEnded other -> throw wrongKind(other);

@@ -3,7 +3,7 @@ package io.lograft.broker.group.consumer;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupSettings;
-import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.MemberChecks;
 import io.lograft.broker.group.RefusalReason;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
@@ -14,9 +14,6 @@ import java.util.Optional;
 
 /** The checks of a heartbeat that do not depend on the member's state. */
 final class HeartbeatChecks {
-    static final int TOPICS_MAX = 10_000;
-    static final int TOPIC_CHARACTERS_MAX = 200_000;
-    private static final int MEMBER_ID_LENGTH_MAX = 64;
     private static final int NAME_LENGTH_MAX = 249;
 
     private HeartbeatChecks() {}
@@ -26,7 +23,7 @@ final class HeartbeatChecks {
         if (epoch < ConsumerHeartbeat.LEAVING_FOR_A_WHILE) {
             return invalid("member epoch " + epoch + " is below " + ConsumerHeartbeat.LEAVING_FOR_A_WHILE);
         }
-        Optional<Refused> identity = identityRefusal(request.identity());
+        Optional<Refused> identity = MemberChecks.ofIdentity(request.identity());
         if (identity.isPresent()) {
             return identity;
         }
@@ -39,21 +36,6 @@ final class HeartbeatChecks {
             return Optional.empty();
         }
         return timeoutRefusal(request.timeouts(), settings).or(() -> subscriptionRefusal(request.subscription()));
-    }
-
-    private static Optional<Refused> identityRefusal(MemberIdentity identity) {
-        int length = identity.memberId().length();
-        if (length == 0 || length > MEMBER_ID_LENGTH_MAX) {
-            return invalid("a member id has 1 to " + MEMBER_ID_LENGTH_MAX + " characters, this one has " + length);
-        }
-        return tooLong("instance id", identity.instanceId()).or(() -> tooLong("client id", identity.clientId()));
-    }
-
-    private static Optional<Refused> tooLong(String what, String text) {
-        return text.length() <= NAME_LENGTH_MAX
-                ? Optional.empty()
-                : invalid("the " + what + " has " + text.length() + " characters, at most " + NAME_LENGTH_MAX
-                        + " are allowed");
     }
 
     private static Optional<Refused> timeoutRefusal(Timeouts timeouts, GroupSettings settings) {
@@ -70,22 +52,9 @@ final class HeartbeatChecks {
     }
 
     private static Optional<Refused> subscriptionRefusal(Subscription subscription) {
-        if (subscription.topics().size() > TOPICS_MAX) {
-            return invalid(subscription.topics().size() + " topics, at most " + TOPICS_MAX + " are allowed");
-        }
-        int characters = 0;
-        for (String topic : subscription.topics()) {
-            characters += topic.length();
-            if (topic.isEmpty() || topic.length() > NAME_LENGTH_MAX) {
-                return Optional.of(new Refused(
-                        ErrorCode.INVALID_TOPIC_NAME,
-                        "a topic name has 1 to " + NAME_LENGTH_MAX + " characters, one of the subscription has "
-                                + topic.length()));
-            }
-        }
-        if (characters > TOPIC_CHARACTERS_MAX) {
-            return invalid("the names of all topics have " + characters + " characters together, at most "
-                    + TOPIC_CHARACTERS_MAX + " are allowed");
+        Optional<Refused> topics = MemberChecks.ofTopics(subscription.topics());
+        if (topics.isPresent()) {
+            return topics;
         }
         if (CoordinatorAssignor.named(subscription.assignor()).isEmpty()) {
             return Optional.of(new Refused(

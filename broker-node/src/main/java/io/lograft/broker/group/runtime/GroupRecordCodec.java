@@ -23,6 +23,8 @@ import io.lograft.proto.v1.OffsetKey;
 import io.lograft.proto.v1.OffsetValue;
 import io.lograft.proto.v1.PendingOffsetKey;
 import io.lograft.proto.v1.PendingOffsetValue;
+import io.lograft.proto.v1.ShareGroupValue;
+import io.lograft.proto.v1.ShareMemberValue;
 import io.lograft.proto.v1.TransactionEndedValue;
 import io.lograft.wire.WireBytes;
 import java.util.List;
@@ -51,6 +53,17 @@ public final class GroupRecordCodec {
                 encoded(
                         key.setConsumerMember(member.memberId()),
                         member.state().map(state -> value(state).toByteString()));
+            case GroupRecord.ShareEpoch group ->
+                encoded(
+                        key.setShareGroup(true),
+                        Optional.of(ShareGroupValue.newBuilder()
+                                .setEpoch(group.epoch())
+                                .build()
+                                .toByteString()));
+            case GroupRecord.ShareMember member ->
+                encoded(
+                        key.setShareMember(member.memberId()),
+                        member.state().map(state -> value(state).toByteString()));
             case GroupRecord.Offset offset ->
                 encoded(
                         key.setOffset(key(offset.partition())),
@@ -71,9 +84,11 @@ public final class GroupRecordCodec {
                                         .toByteString()));
             case GroupRecord.GroupRemoved removed ->
                 encoded(
-                        removed.kind() == io.lograft.broker.group.GroupKind.CLASSIC
-                                ? key.setClassicGroup(true)
-                                : key.setConsumerGroup(true),
+                        switch (removed.kind()) {
+                            case CLASSIC -> key.setClassicGroup(true);
+                            case CONSUMER -> key.setConsumerGroup(true);
+                            case SHARE -> key.setShareGroup(true);
+                        },
                         Optional.empty());
         };
     }
@@ -140,6 +155,17 @@ public final class GroupRecordCodec {
                 .build();
     }
 
+    private static ShareMemberValue value(GroupRecord.ShareMemberState state) {
+        return ShareMemberValue.newBuilder()
+                .setClientId(state.identity().clientId())
+                .setClientHost(state.identity().clientHost())
+                .addAllTopics(state.topics())
+                .setReadsAllPartitions(state.readsAllPartitions())
+                .setSessionTimeoutMs(state.sessionMs())
+                .setJoinedAtMs(state.joinedAtMs())
+                .build();
+    }
+
     private static List<ClassicProtocolValue> values(List<GroupRequest.Protocol> protocols) {
         return protocols.stream()
                 .map(protocol -> ClassicProtocolValue.newBuilder()
@@ -195,6 +221,14 @@ public final class GroupRecordCodec {
                                 ? Optional.empty()
                                 : Optional.of(member(id, ConsumerMemberValue.parseFrom(value.get())))));
             }
+            case SHARE_GROUP ->
+                Optional.of(
+                        value.isEmpty()
+                                ? new GroupRecord.GroupRemoved(group, io.lograft.broker.group.GroupKind.SHARE)
+                                : new GroupRecord.ShareEpoch(
+                                        group,
+                                        ShareGroupValue.parseFrom(value.get()).getEpoch()));
+            case SHARE_MEMBER -> Optional.of(shareMember(group, key.getShareMember(), value));
             case OFFSET ->
                 Optional.of(new GroupRecord.Offset(
                         group,
@@ -229,6 +263,23 @@ public final class GroupRecordCodec {
                     committed(stored.getOffset())));
         }
         return new GroupRecord.PendingOffset(group, key.getProducerId(), partition(key.getPartition()), commit);
+    }
+
+    private static GroupRecord shareMember(String group, String id, Optional<ByteString> value)
+            throws InvalidProtocolBufferException {
+        if (value.isEmpty()) {
+            return new GroupRecord.ShareMember(group, id, Optional.empty());
+        }
+        ShareMemberValue member = ShareMemberValue.parseFrom(value.get());
+        return new GroupRecord.ShareMember(
+                group,
+                id,
+                Optional.of(new GroupRecord.ShareMemberState(
+                        new MemberIdentity(id, "", member.getClientId(), member.getClientHost()),
+                        member.getTopicsList(),
+                        member.getReadsAllPartitions(),
+                        member.getSessionTimeoutMs(),
+                        member.getJoinedAtMs())));
     }
 
     private static GroupRecord consumerGroup(String group, Optional<ByteString> value)

@@ -4,6 +4,7 @@ import io.lograft.broker.kafka.connection.AddressedVersionsRequest;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.metadata.command.MetadataVersion;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,15 +21,16 @@ import org.apache.kafka.common.protocol.Errors;
 public final class ApiVersionsHandler implements RequestHandler {
     /**
      * Tools take the level of {@code metadata.version} for the broker's release, and choose their requests by it. Level
-     * 25 is Kafka 4.0: it has KIP-848 groups and neither share groups nor streams groups, and tools know its number. It
-     * has nothing to do with Lograft's own metadata version. Without {@code share.version}
-     * and {@code kraft.version}, clients take those features to be off.
+     * 25 is Kafka 4.0: it has KIP-848 groups and no streams groups, and tools know its number. It has nothing to do with
+     * Lograft's own metadata version. Without {@code kraft.version}, clients take that feature to be off.
      */
     private static final Map<String, Short> FEATURES =
             new TreeMap<>(Map.of("metadata.version", (short) 25, "group.version", (short) 1));
 
     /** Level 2 lets producers use flow V2 (KIP-890). */
     private static final short TRANSACTION_VERSION = 2;
+
+    private static final short SHARE_VERSION = 1;
 
     /** Announced only once the cluster can store transactions. */
     private static final Set<ApiKeys> OF_TRANSACTIONS = Set.of(
@@ -79,6 +81,10 @@ public final class ApiVersionsHandler implements RequestHandler {
         FEATURES.forEach((name, level) -> addFeature(response, name, level));
         if (isTransactional) {
             addFeature(response, "transaction.version", TRANSACTION_VERSION);
+        }
+        // The requests of share groups are announced before that, so that their refusal can name the upgrade.
+        if (cluster.image().metadataVersion() >= MetadataVersion.KAFKA_PARITY) {
+            addFeature(response, "share.version", SHARE_VERSION);
         }
         call.answer(response);
     }

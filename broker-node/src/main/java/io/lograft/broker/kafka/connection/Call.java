@@ -52,6 +52,12 @@ public final class Call {
         /** Address of the client, for people. */
         String clientHost();
 
+        /** False once no answer can reach the client. Requests that have arrived are still served then. */
+        boolean isOpen();
+
+        /** Completes after the connection has ended, and its last requests have begun. */
+        CompletableFuture<Void> ended();
+
         /** The client's identity. Network loop only. */
         SignIn signIn();
 

@@ -52,6 +52,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
     private final IncrementalFetch fetchSession = new IncrementalFetch(SESSION_PARTITIONS_MAX);
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private ChannelHandlerContext context;
     private final QuotaHold quotaHold = new QuotaHold(
             (delayMs, task) -> context.executor().schedule(task, delayMs, TimeUnit.MILLISECONDS),
@@ -103,6 +104,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public String clientHost() {
         return signIn.host();
+    }
+
+    @Override
+    public boolean isOpen() {
+        return context.channel().isActive();
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return ended;
     }
 
     @Override
@@ -235,10 +246,13 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
      * always has two under way would never rest, and Kafka's own tests expect a closing consumer to wait.
      */
     private void hurryFetch() {
-        boolean isFetching = begun > 0 && calls.getFirst().api() == ApiKeys.FETCH;
-        if (isFetching && calls.stream().anyMatch(call -> call.api() != ApiKeys.FETCH)) {
+        if (begun > 0 && isFetch(calls.getFirst()) && !calls.stream().allMatch(KafkaConnection::isFetch)) {
             calls.getFirst().inTheWay().complete(null);
         }
+    }
+
+    private static boolean isFetch(Call call) {
+        return call.api() == ApiKeys.FETCH || call.api() == ApiKeys.SHARE_FETCH;
     }
 
     /** True while the call has to wait for its quota. */
@@ -359,7 +373,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
      * a transaction are dropped: the producer sends them again, and a late copy could hit its next transaction.
      */
     @Override
-    public void channelInactive(ChannelHandlerContext ended) {
+    public void channelInactive(ChannelHandlerContext inactive) {
         List<Call> unanswered = List.copyOf(calls);
         List<Call> unbegun = unanswered.subList(begun, unanswered.size());
         calls.clear();
@@ -372,8 +386,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                     .filter(call -> !call.isTransactional() && !RequestCosts.isUnpaidWrite(call))
                     .forEach(handler::handle);
         } catch (RuntimeException failed) {
-            exceptionCaught(ended, failed);
+            exceptionCaught(inactive, failed);
         }
+        ended.complete(null);
         for (Call call : unanswered) {
             memory.release(call.frameBytes());
             call.over().complete(null);

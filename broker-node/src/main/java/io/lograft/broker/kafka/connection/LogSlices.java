@@ -3,6 +3,7 @@ package io.lograft.broker.kafka.connection;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.RecordsSend;
@@ -13,6 +14,12 @@ public record LogSlices(List<ByteBuffer> buffers, int sizeInBytes) implements Ba
 
     /** How many bytes of an answer are records. */
     public static int bytesIn(ApiMessage answer) {
+        if (answer instanceof ShareFetchResponseData shared) {
+            return shared.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .mapToInt(partition -> partition.records().sizeInBytes())
+                    .sum();
+        }
         if (!(answer instanceof FetchResponseData fetched)) {
             return 0;
         }

@@ -15,6 +15,8 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -28,7 +30,7 @@ public final class RequestCosts {
     static Quota.Kind kind(ApiKeys api) {
         return switch (api) {
             case PRODUCE -> Quota.Kind.PRODUCER_BYTE_RATE;
-            case FETCH -> Quota.Kind.CONSUMER_BYTE_RATE;
+            case FETCH, SHARE_FETCH -> Quota.Kind.CONSUMER_BYTE_RATE;
             case CREATE_TOPICS,
                     DELETE_TOPICS,
                     CREATE_PARTITIONS,
@@ -70,6 +72,8 @@ public final class RequestCosts {
         if (call.<ApiMessage>request() instanceof FetchRequestData fetch) {
             // Clients ask for 50 MB at once, which a small quota would pay off for minutes.
             fetch.setMaxBytes((int) Math.min(fetch.maxBytes(), quota.get().value()));
+        } else if (call.<ApiMessage>request() instanceof ShareFetchRequestData fetch) {
+            fetch.setMaxBytes((int) Math.min(fetch.maxBytes(), quota.get().value()));
         } else {
             call.caller().charge(kind, cost(call, cluster));
         }
@@ -107,6 +111,7 @@ public final class RequestCosts {
         switch (answer) {
             case ProduceResponseData produced -> produced.setThrottleTimeMs(delayMs);
             case FetchResponseData fetched -> fetched.setThrottleTimeMs(delayMs);
+            case ShareFetchResponseData fetched -> fetched.setThrottleTimeMs(delayMs);
             case CreateTopicsResponseData created -> created.setThrottleTimeMs(delayMs);
             case CreatePartitionsResponseData grown -> grown.setThrottleTimeMs(delayMs);
             case DeleteTopicsResponseData deleted -> deleted.setThrottleTimeMs(delayMs);

@@ -24,7 +24,7 @@ public final class FetchMemory {
     }
 
     /** Counts the records of one answer. The caller closes it. */
-    Pool.Lease lease(Tenant user) {
+    public Pool.Lease lease(Tenant user) {
         return pool.lease(user);
     }
 
@@ -32,13 +32,13 @@ public final class FetchMemory {
      * How large an answer may get now; 0 while the user's share is used up. Answers have the smallest size once the
      * user holds half of the memory, or only an eighth of it is free.
      */
-    int answerBytesMax(Pool.Lease lease) {
+    public int answerBytesMax(Pool.Lease lease) {
         long ample = Math.min(pool.size() / 2 - lease.heldByTenant(), pool.size() / 8 * 7 - pool.held());
         return (int) Math.min(lease.room(), Math.clamp(ample / SHARES, ANSWER_BYTES_MIN, ANSWER_BYTES_MAX));
     }
 
     /** How large the first batch of an answer may be. A user who holds nothing can read a batch of any size. */
-    int firstBatchBytesMax(Pool.Lease lease) {
+    public int firstBatchBytesMax(Pool.Lease lease) {
         return lease.heldByTenant() == 0 ? Integer.MAX_VALUE : Math.clamp(lease.room(), 0, Integer.MAX_VALUE);
     }
 

@@ -62,7 +62,7 @@ public final class ConsumerGroupDescriptions implements RequestHandler {
         GroupOverview group = GroupAdminHandlers.asKafkaKnows(found.description());
         if (group.kind() != GroupKind.CONSUMER) {
             return answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code())
-                    .setErrorMessage("the members of group '" + groupId + "' assign among themselves");
+                    .setErrorMessage("group '" + groupId + "' is a " + group.kind() + " group");
         }
         answer.setGroupState(group.state())
                 .setGroupEpoch(group.generation())

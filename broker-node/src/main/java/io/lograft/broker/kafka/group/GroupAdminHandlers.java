@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.service.GroupCoordination;
+import io.lograft.broker.service.ShareGroups;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Locale;
@@ -30,9 +31,11 @@ public final class GroupAdminHandlers {
     private static final int KNOWS_UNKNOWN_GROUPS = 6;
 
     private final GroupCoordination groups;
+    private final ShareGroups shareGroups;
 
-    public GroupAdminHandlers(GroupCoordination groups) {
+    public GroupAdminHandlers(GroupCoordination groups, ShareGroups shareGroups) {
         this.groups = groups;
+        this.shareGroups = shareGroups;
     }
 
     public void list(Call call) {
@@ -82,8 +85,11 @@ public final class GroupAdminHandlers {
 
     private static DescribedGroup described(String groupId, GroupReply reply, boolean canBeUnknown) {
         DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
-        if (!(reply instanceof GroupReply.Described found)) {
-            short code = KafkaErrors.code(ApiKeys.DESCRIBE_GROUPS, reply);
+        if (!(reply instanceof GroupReply.Described found)
+                || found.description().kind() == GroupKind.SHARE) {
+            short code = reply instanceof GroupReply.Refused
+                    ? KafkaErrors.code(ApiKeys.DESCRIBE_GROUPS, reply)
+                    : Errors.GROUP_ID_NOT_FOUND.code();
             boolean isUnknown = code == Errors.GROUP_ID_NOT_FOUND.code();
             return answer.setGroupState(isUnknown ? "Dead" : "").setErrorCode(isUnknown && !canBeUnknown ? 0 : code);
         }
@@ -111,6 +117,9 @@ public final class GroupAdminHandlers {
         DeleteGroupsRequestData request = call.request();
         List<CompletableFuture<DeletableGroupResult>> deleted = request.groupsNames().stream()
                 .map(group -> groups.handle(new GroupRequest.Delete(group), call.over())
+                        .thenCompose(reply -> isOfShareGroup(reply)
+                                ? shareGroups.delete(group)
+                                : CompletableFuture.completedFuture(reply))
                         .thenApply(reply -> new DeletableGroupResult()
                                 .setGroupId(group)
                                 .setErrorCode(KafkaErrors.code(call.api(), reply))))
@@ -120,5 +129,10 @@ public final class GroupAdminHandlers {
             all.forEach(result -> response.results().add(result));
             return response;
         }));
+    }
+
+    private static boolean isOfShareGroup(GroupReply deletion) {
+        return deletion instanceof GroupReply.Refused refused
+                && refused.code() == ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
     }
 }

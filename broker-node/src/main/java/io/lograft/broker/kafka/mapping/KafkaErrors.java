@@ -2,11 +2,14 @@ package io.lograft.broker.kafka.mapping;
 
 import static org.apache.kafka.common.protocol.ApiKeys.ADD_OFFSETS_TO_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.ADD_PARTITIONS_TO_TXN;
+import static org.apache.kafka.common.protocol.ApiKeys.ALTER_SHARE_GROUP_OFFSETS;
 import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_DESCRIBE;
 import static org.apache.kafka.common.protocol.ApiKeys.CONSUMER_GROUP_HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.DELETE_GROUPS;
+import static org.apache.kafka.common.protocol.ApiKeys.DELETE_SHARE_GROUP_OFFSETS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_GROUPS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_QUORUM;
+import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS;
 import static org.apache.kafka.common.protocol.ApiKeys.DESCRIBE_TRANSACTIONS;
 import static org.apache.kafka.common.protocol.ApiKeys.END_TXN;
 import static org.apache.kafka.common.protocol.ApiKeys.FETCH;
@@ -23,6 +26,10 @@ import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_DELETE;
 import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FETCH;
 import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FOR_LEADER_EPOCH;
 import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_ACKNOWLEDGE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_DESCRIBE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_GROUP_HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.SYNC_GROUP;
 import static org.apache.kafka.common.protocol.ApiKeys.TXN_OFFSET_COMMIT;
 import static org.apache.kafka.common.protocol.ApiKeys.WRITE_TXN_MARKERS;
@@ -70,6 +77,11 @@ public final class KafkaErrors {
             DESCRIBE_GROUPS,
             CONSUMER_GROUP_DESCRIBE,
             DELETE_GROUPS,
+            SHARE_GROUP_HEARTBEAT,
+            SHARE_GROUP_DESCRIBE,
+            DESCRIBE_SHARE_GROUP_OFFSETS,
+            ALTER_SHARE_GROUP_OFFSETS,
+            DELETE_SHARE_GROUP_OFFSETS,
             ADD_PARTITIONS_TO_TXN,
             ADD_OFFSETS_TO_TXN,
             TXN_OFFSET_COMMIT,
@@ -100,6 +112,17 @@ public final class KafkaErrors {
                             ErrorCode.OFFSET_NOT_AVAILABLE,
                             ErrorCode.STORAGE_ERROR,
                             ErrorCode.DISK_FULL)),
+            // So do share consumers. The coordinator in these causes is the store of the queue's state.
+            new Rule(
+                    Set.of(SHARE_FETCH, SHARE_ACKNOWLEDGE),
+                    Errors.NOT_LEADER_OR_FOLLOWER,
+                    transientOr(
+                            ErrorCode.LEADER_NOT_AVAILABLE,
+                            ErrorCode.OFFSET_NOT_AVAILABLE,
+                            ErrorCode.STORAGE_ERROR,
+                            ErrorCode.DISK_FULL,
+                            ErrorCode.NOT_COORDINATOR,
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE)),
             // Clients that are older than OFFSET_NOT_AVAILABLE know this code too.
             new Rule(
                     OFFSET_LOOKUPS,
@@ -116,6 +139,7 @@ public final class KafkaErrors {
                     Set.of(
                             JOIN_GROUP,
                             CONSUMER_GROUP_HEARTBEAT,
+                            SHARE_GROUP_HEARTBEAT,
                             OFFSET_COMMIT,
                             OFFSET_FETCH,
                             ADD_PARTITIONS_TO_TXN,
@@ -126,6 +150,30 @@ public final class KafkaErrors {
                     Set.of(ErrorCode.BUSY)),
             // COORDINATOR_NOT_AVAILABLE is fatal in OffsetFetch for Java before 3.9, and in JoinGroup for Sarama.
             new Rule(TO_COORDINATOR, Errors.NOT_COORDINATOR, transientOr(ErrorCode.COORDINATOR_NOT_AVAILABLE)),
+            // A leader has changed during the deletion of a queue's state. Admin clients repeat the call after this
+            // code.
+            new Rule(
+                    Set.of(DELETE_GROUPS, DELETE_SHARE_GROUP_OFFSETS),
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    Set.of(ErrorCode.NOT_LEADER, ErrorCode.LEADER_NOT_AVAILABLE)),
+            // Kafka does not find a group of another kind.
+            new Rule(
+                    Set.of(
+                            OFFSET_COMMIT,
+                            OFFSET_DELETE,
+                            SHARE_GROUP_HEARTBEAT,
+                            SHARE_GROUP_DESCRIBE,
+                            DESCRIBE_SHARE_GROUP_OFFSETS,
+                            ALTER_SHARE_GROUP_OFFSETS,
+                            DELETE_SHARE_GROUP_OFFSETS),
+                    Errors.GROUP_ID_NOT_FOUND,
+                    Set.of(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)),
+            rule(SHARE_GROUP_HEARTBEAT, Errors.FENCED_MEMBER_EPOCH, ErrorCode.ILLEGAL_GENERATION),
+            rule(
+                    SHARE_GROUP_HEARTBEAT,
+                    Errors.INVALID_REQUEST,
+                    ErrorCode.INVALID_GROUP_ID,
+                    ErrorCode.INVALID_TOPIC_NAME),
             // To Kafka's clients, a commit from outside a group with members is that of an unknown member.
             rule(OFFSET_COMMIT, Errors.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_NOT_EMPTY),
             // Producers abort after this code, and end after that of the same meaning.

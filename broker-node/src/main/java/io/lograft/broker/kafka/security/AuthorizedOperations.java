@@ -27,6 +27,8 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -64,6 +66,11 @@ public final class AuthorizedOperations {
             case ConsumerGroupDescribeRequestData request
             when request.includeAuthorizedOperations() ->
                 call.amend((ConsumerGroupDescribeResponseData answer) -> answer.groups().stream()
+                        .filter(group -> group.errorCode() == 0)
+                        .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
+            case ShareGroupDescribeRequestData request
+            when request.includeAuthorizedOperations() ->
+                call.amend((ShareGroupDescribeResponseData answer) -> answer.groups().stream()
                         .filter(group -> group.errorCode() == 0)
                         .forEach(group -> group.setAuthorizedOperations(ofGroup(caller, group.groupId()))));
             default -> {}

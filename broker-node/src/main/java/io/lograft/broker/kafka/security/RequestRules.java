@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -41,6 +42,7 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -49,6 +51,8 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -73,6 +77,9 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
@@ -217,6 +224,33 @@ public record RequestRules(Call call) {
                         READ,
                         Resource.group(call.<LeaveGroupRequestData>request().groupId()));
             case CONSUMER_GROUP_HEARTBEAT -> consumerHeartbeat();
+            case SHARE_GROUP_HEARTBEAT -> shareHeartbeat();
+            // Their handler judges the group and each topic of the session, and releases the records of a denied
+            // member.
+            case SHARE_FETCH, SHARE_ACKNOWLEDGE -> {}
+            // The handlers of these four judge the topics.
+            case SHARE_GROUP_DESCRIBE ->
+                Denials.each(
+                        call,
+                        ShareGroupDescribeRequestData::groupIds,
+                        group -> ofGroup(DESCRIBE, group),
+                        ShareGroupDescribeResponseData::groups);
+            case DESCRIBE_SHARE_GROUP_OFFSETS ->
+                Denials.each(
+                        call,
+                        DescribeShareGroupOffsetsRequestData::groups,
+                        group -> ofGroup(DESCRIBE, group.groupId()),
+                        DescribeShareGroupOffsetsResponseData::groups);
+            case ALTER_SHARE_GROUP_OFFSETS ->
+                demand(
+                        READ,
+                        Resource.group(call.<AlterShareGroupOffsetsRequestData>request()
+                                .groupId()));
+            case DELETE_SHARE_GROUP_OFFSETS ->
+                demand(
+                        DELETE,
+                        Resource.group(call.<DeleteShareGroupOffsetsRequestData>request()
+                                .groupId()));
             case OFFSET_COMMIT -> commitOffsets();
             case OFFSET_FETCH -> fetchOffsets();
             case OFFSET_DELETE -> deleteOffsets();
@@ -291,9 +325,19 @@ public record RequestRules(Call call) {
 
     private void consumerHeartbeat() {
         ConsumerGroupHeartbeatRequestData request = call.request();
-        demand(READ, Resource.group(request.groupId()));
-        if (request.subscribedTopicNames() != null) {
-            request.subscribedTopicNames().forEach(topic -> demand(DESCRIBE, Resource.topic(topic)));
+        demandToJoin(request.groupId(), request.subscribedTopicNames());
+    }
+
+    private void shareHeartbeat() {
+        ShareGroupHeartbeatRequestData request = call.request();
+        demandToJoin(request.groupId(), request.subscribedTopicNames());
+    }
+
+    /** The topics are null if they are the same as before. */
+    private void demandToJoin(String group, List<String> topics) {
+        demand(READ, Resource.group(group));
+        if (topics != null) {
+            topics.forEach(topic -> demand(DESCRIBE, Resource.topic(topic)));
         }
     }
 

@@ -12,6 +12,7 @@ import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.share.ShareGroup;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.InternalTopic;
@@ -68,6 +69,7 @@ public final class GroupRequestFuzz {
         return switch (kind) {
             case CLASSIC -> new ClassicGroup(groupId);
             case CONSUMER -> new ConsumerGroup(groupId);
+            case SHARE -> new ShareGroup(groupId);
         };
     }
 }

@@ -125,6 +125,7 @@ class ClassicScenarioTest {
                     "writes offset " + offset.committed().orElseThrow().offset();
                 case GroupRecord.ConsumerGroup other -> other.toString();
                 case GroupRecord.ConsumerMember other -> other.toString();
+                case GroupRecord.OfShareGroup other -> other.toString();
                 case GroupRecord.PendingOffset other -> other.toString();
                 case GroupRecord.TransactionEnded other -> other.toString();
                 case GroupRecord.GroupRemoved other -> other.toString();

@@ -6,6 +6,7 @@ import io.lograft.broker.group.GroupReply.Assigned;
 import io.lograft.broker.group.GroupReply.Refused;
 import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat;
 import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.MemberChecks;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.model.ErrorCode;
@@ -75,12 +76,12 @@ class HeartbeatRefusalTest {
         refused(subscribing(new Subscription("", List.of(""), "")), ErrorCode.INVALID_TOPIC_NAME, "0");
         refused(subscribing(new Subscription("", List.of("x".repeat(250)), "")), ErrorCode.INVALID_TOPIC_NAME, "250");
         refused(subscribing(new Subscription("best", List.of("a"), "")), ErrorCode.INVALID_REQUEST, "best", "uniform");
-        refused(subscribing(topics(HeartbeatChecks.TOPICS_MAX + 1, "")), ErrorCode.INVALID_REQUEST, "10001", "10000");
+        refused(subscribing(topics(MemberChecks.TOPICS_MAX + 1, "")), ErrorCode.INVALID_REQUEST, "10001", "10000");
         refused(
                 subscribing(topics(1_000, "x".repeat(200))),
                 ErrorCode.INVALID_REQUEST,
-                "" + HeartbeatChecks.TOPIC_CHARACTERS_MAX);
-        assertThat(coordinator.call(subscribing(topics(HeartbeatChecks.TOPICS_MAX, ""))))
+                "" + MemberChecks.TOPIC_CHARACTERS_MAX);
+        assertThat(coordinator.call(subscribing(topics(MemberChecks.TOPICS_MAX, ""))))
                 .isInstanceOf(Assigned.class);
     }
 

@@ -85,6 +85,14 @@ final class GroupRecordCodecTest {
                 new GroupRecord.PendingOffset("g", 1L << 61, PARTITION, Optional.empty()),
                 new GroupRecord.TransactionEnded("g", 0, Optional.of(0)),
                 new GroupRecord.TransactionEnded("g", 1L << 61, Optional.empty()),
+                new GroupRecord.ShareEpoch("g", 3),
+                new GroupRecord.ShareMember(
+                        "g",
+                        "m",
+                        Optional.of(new GroupRecord.ShareMemberState(
+                                new MemberIdentity("m", "", "client", "host"), List.of("a"), true, 45_000, 1_000))),
+                new GroupRecord.ShareMember("g", "m", Optional.empty()),
+                new GroupRecord.GroupRemoved("g", GroupKind.SHARE),
                 new GroupRecord.GroupRemoved("g", GroupKind.CLASSIC),
                 new GroupRecord.GroupRemoved("g", GroupKind.CONSUMER));
     }

@@ -133,6 +133,8 @@ final class ClientReactions {
             // REQUEST_TIMED_OUT.
             case ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT, END_TXN, DESCRIBE_TRANSACTIONS ->
                 all(ABOUT_COORDINATOR).survived;
+            case SHARE_FETCH, SHARE_ACKNOWLEDGE -> all(Set.of(NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH)).survived;
+            case SHARE_GROUP_HEARTBEAT -> all(ABOUT_COORDINATOR).survived;
             case LIST_TRANSACTIONS -> all(Set.of(COORDINATOR_LOAD_IN_PROGRESS)).survived;
             case WRITE_TXN_MARKERS -> all(Set.of(NOT_LEADER_OR_FOLLOWER)).survived;
             case LIST_GROUPS -> all(Set.of(COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE)).survived;

@@ -45,6 +45,10 @@ final class KafkaErrorsTest {
                 causes.addAll(List.of(
                         ErrorCode.OFFSET_NOT_AVAILABLE, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.UNKNOWN_LEADER_EPOCH));
             }
+            case SHARE_FETCH, SHARE_ACKNOWLEDGE -> {
+                causes.addAll(ofPartition);
+                causes.addAll(List.of(ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE));
+            }
             case FIND_COORDINATOR, LIST_GROUPS, LIST_TRANSACTIONS, INIT_PRODUCER_ID ->
                 causes.add(ErrorCode.COORDINATOR_NOT_AVAILABLE);
             default -> causes.addAll(List.of(ErrorCode.NOT_COORDINATOR, ErrorCode.COORDINATOR_NOT_AVAILABLE));

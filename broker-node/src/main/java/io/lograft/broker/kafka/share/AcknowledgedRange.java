@@ -1,0 +1,62 @@
+package io.lograft.broker.kafka.share;
+
+import io.lograft.broker.queue.Settlement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Offsets that a share consumer acknowledges.
+ *
+ * @param types one for the whole range, or one for each offset
+ */
+record AcknowledgedRange(long first, long last, List<Byte> types) {
+    /** By Kafka's number. The first is a gap: the client found no record at an offset that it was given. */
+    private static final List<Settlement.Kind> KINDS = List.of(
+            Settlement.Kind.ACCEPT,
+            Settlement.Kind.ACCEPT,
+            Settlement.Kind.RETRY,
+            Settlement.Kind.REJECT,
+            Settlement.Kind.RENEW);
+
+    /** What is wrong with the ranges of one partition, if anything. Only a request that says so may renew. */
+    static Optional<String> mistake(List<AcknowledgedRange> ranges, boolean isRenewal) {
+        long before = -1;
+        for (AcknowledgedRange range : ranges) {
+            if (range.first <= before || range.last < range.first || range.last == Long.MAX_VALUE) {
+                return Optional.of(range.name() + " are no range, or do not follow the range before them");
+            }
+            if (range.types.size() != 1 && range.types.size() != range.last - range.first + 1) {
+                return Optional.of(range.name() + " have " + range.types.size() + " types of acknowledgement");
+            }
+            for (byte type : range.types) {
+                if (type < 0 || type >= KINDS.size() || (KINDS.get(type) == Settlement.Kind.RENEW && !isRenewal)) {
+                    return Optional.of(range.name() + " have the type " + type + ", which this request does not allow");
+                }
+            }
+            before = range.last;
+        }
+        return Optional.empty();
+    }
+
+    private String name() {
+        return "the offsets " + first + " to " + last;
+    }
+
+    /** One for each run of a type. The ranges must have no {@link #mistake}. */
+    static List<Settlement> settlements(List<AcknowledgedRange> ranges) {
+        List<Settlement> settlements = new ArrayList<>();
+        for (AcknowledgedRange range : ranges) {
+            List<Byte> types = range.types;
+            int start = 0;
+            for (int at = 1; at <= types.size(); at++) {
+                if (at == types.size() || !types.get(at).equals(types.get(start))) {
+                    long last = at == types.size() ? range.last : range.first + at - 1;
+                    settlements.add(new Settlement(range.first + start, last, KINDS.get(types.get(start))));
+                    start = at;
+                }
+            }
+        }
+        return settlements;
+    }
+}
