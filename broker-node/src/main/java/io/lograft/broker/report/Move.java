@@ -55,12 +55,14 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
         if (replica.isEmpty()) {
             return leader.sizeBytes();
         }
-        long missing = leader.logEnd() - Math.max(replica.get().logEnd(), leader.logStart());
+        // A new replica copies only what the leader has on its disk.
+        long start = leader.remote().map(TopicDescription.Remote::localStart).orElse(leader.logStart());
+        long missing = leader.logEnd() - Math.max(replica.get().logEnd(), start);
         if (missing <= 0) {
             return 0;
         }
         long bySize = leader.sizeBytes() - replica.get().sizeBytes();
-        double share = (double) missing / (leader.logEnd() - leader.logStart());
+        double share = (double) missing / (leader.logEnd() - start);
         return Math.max(1, bySize > 0 ? bySize : Math.round(share * leader.sizeBytes()));
     }
 

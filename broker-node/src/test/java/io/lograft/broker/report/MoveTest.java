@@ -26,6 +26,16 @@ class MoveTest {
     }
 
     @Test
+    void recordsInRemoteStorageAreNotCopied() {
+        TopicDescription.Log tiered = new TopicDescription.Log(
+                0, 200, 200, 1_000, 200, Optional.of(new TopicDescription.Remote(100, 150, 1_500)));
+
+        assertThat(move(List.of(1), Optional.of(tiered), new TopicDescription.Replica(4, 100, 199, 1_000))
+                        .joining())
+                .containsExactly(new Move.Joining(4, false, 99, 10));
+    }
+
+    @Test
     void whatIsNotKnownIsNotMadeUp() {
         assertThat(joining()).isEqualTo(new Move.Joining(4, false, 0, 1_000));
         Move unled = move(List.of(1), Optional.empty());

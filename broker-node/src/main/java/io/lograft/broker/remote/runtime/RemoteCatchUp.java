@@ -19,12 +19,12 @@ import java.util.function.Consumer;
 final class RemoteCatchUp {
     private static final long RETRY_MS = 5_000;
 
-    private final LedPartition partition;
+    private final UploadingLeader partition;
     private final RemoteContext context;
     private final Consumer<StoreException> failures;
     private long beginAtMs = Long.MIN_VALUE;
 
-    RemoteCatchUp(LedPartition partition, Consumer<StoreException> failures) {
+    RemoteCatchUp(UploadingLeader partition, Consumer<StoreException> failures) {
         this.partition = partition;
         this.context = partition.context();
         this.failures = failures;

@@ -29,7 +29,7 @@ final class RemoteLogRuntime {
     private static final long WARN_AGAIN_MS = 60_000;
     private static final RemoteEvent SUCCEEDED = new RemoteEvent.Succeeded();
 
-    private final LedPartition partition;
+    private final UploadingLeader partition;
     private final RemoteContext context;
     private final RemoteLog core;
     private final Uploads uploads;
@@ -44,7 +44,7 @@ final class RemoteLogRuntime {
     private long warnAtMs = Long.MIN_VALUE;
 
     RemoteLogRuntime(
-            LedPartition partition,
+            UploadingLeader partition,
             RemoteLog core,
             Uploads uploads,
             Interceptor<RemoteEvent, RemoteEffect> interceptor) {

@@ -105,7 +105,7 @@ public final class RemoteLogs {
                 led.put(
                         id,
                         new RemoteLogRuntime(
-                                new LedPartition(context, id, image.nameOf(id), partition.leaderEpoch()),
+                                new UploadingLeader(context, id, image.nameOf(id), partition.leaderEpoch()),
                                 core,
                                 uploads,
                                 interceptors.apply(id)));

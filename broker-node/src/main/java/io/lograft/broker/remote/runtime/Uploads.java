@@ -24,7 +24,8 @@ public final class Uploads {
     /** How many objects are in memory at a time. */
     public static final int RUNNING_MAX = 4;
 
-    private record Request(LedPartition partition, RemoteEffect.Upload upload, CompletableFuture<RemoteEvent> answer) {}
+    private record Request(
+            UploadingLeader partition, RemoteEffect.Upload upload, CompletableFuture<RemoteEvent> answer) {}
 
     private final RemoteContext context;
     private final RemoteLogs.Settings settings;
@@ -42,7 +43,7 @@ public final class Uploads {
         this.settings = settings;
     }
 
-    CompletableFuture<RemoteEvent> add(LedPartition partition, RemoteEffect.Upload upload) {
+    CompletableFuture<RemoteEvent> add(UploadingLeader partition, RemoteEffect.Upload upload) {
         Request request = new Request(partition, upload, new CompletableFuture<>());
         waiting.add(request);
         startWaiting();

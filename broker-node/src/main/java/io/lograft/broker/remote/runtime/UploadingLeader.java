@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param name for messages
  */
-record LedPartition(RemoteContext context, PartitionId id, String name, int leaderEpoch) {
+record UploadingLeader(RemoteContext context, PartitionId id, String name, int leaderEpoch) {
     /** Looked up each time, because a replica that moves to another directory gets another runtime. */
     Optional<PartitionRuntime> replica() {
         return context.partitions().find(id);
