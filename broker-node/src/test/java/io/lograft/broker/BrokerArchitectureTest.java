@@ -516,7 +516,12 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule REPORTS_KNOW_ONLY_THE_SDK = mayUseOnly(
-            "report", "io.lograft.client", "io.lograft.client.group", "io.lograft.access", "com.google.gson.stream");
+            "report",
+            "io.lograft.client",
+            "io.lograft.client.group",
+            "io.lograft.access",
+            "io.lograft.metadata.setting",
+            "com.google.gson.stream");
 
     @ArchTest
     static final ArchRule SCHEMAS = mayUseOnly(
