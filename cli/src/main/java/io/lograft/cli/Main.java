@@ -41,6 +41,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
+import io.lograft.cli.mirror.MirrorCommand;
 
 /**
  * The command {@code lograft}. Exit status: 0 done, 1 failed (one line {@code error: CODE: why} on stderr), 2 wrong
@@ -111,6 +112,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("group", GroupCommand::new);
         nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
+        nouns.put("mirror", MirrorCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
         nouns.put("metadata", MetadataQuorumCommand::new);

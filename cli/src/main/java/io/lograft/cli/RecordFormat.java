@@ -21,7 +21,7 @@ import java.util.Map;
  * %h} headers, {@code %%} a percent sign, and the escapes {@code \n}, {@code \t} and {@code \\}. Keys and values are
  * printed byte for byte, unless they are decoded. Ends each record with a line feed, unless the text does so itself.
  */
-final class RecordFormat {
+public final class RecordFormat {
     /** Always with three digits below the second, so that lines are aligned. */
     private static final DateTimeFormatter DATE_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
@@ -92,7 +92,7 @@ final class RecordFormat {
      * The record as a JSON object. Bytes that are no UTF-8 text stand in {@code keyBase64} or {@code valueBase64}, with
      * null under the plain name.
      */
-    static Map<String, Object> json(ConsumerRecord record) {
+    public static Map<String, Object> json(ConsumerRecord record) {
         Map<String, Object> json = Json.object(
                 "topic", record.topic(),
                 "partition", record.partition(),

@@ -40,6 +40,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli",
                     "io.lograft.cli.diagnostics",
                     "io.lograft.cli.group",
+                    "io.lograft.cli.mirror",
                     "io.lograft.cli.reassign",
                     "io.lograft.cli.transaction")
             .should()

@@ -72,6 +72,11 @@ public final class Admin {
         return new TransactionAdmin(session, timeoutMs);
     }
 
+    /** Copies of the topics of other clusters. */
+    public MirrorAdmin mirrors() {
+        return new MirrorAdmin(calls);
+    }
+
     /** Events, load, settings of brokers, upgrade and backup. */
     public Operations operations() {
         return new Operations(calls);

@@ -101,6 +101,7 @@ public final class BrokerNode implements AutoCloseable {
     private final SharedServices sharedServices;
     private final KafkaEndpoints kafka;
     private final NodeInsight insight;
+    private final NodeMirrors mirrors;
     private final ConsoleHandler console;
 
     /**
@@ -112,7 +113,7 @@ public final class BrokerNode implements AutoCloseable {
             throws IOException, ConfigException {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
-            node.endpoints.start(node.insight::scrape, node.console::addTo);
+            node.endpoints.start(detail -> node.insight.scrape(detail) + node.mirrors.runtime().metrics(), node.console::addTo);
             node.security.start(node.metrics);
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
@@ -192,6 +193,9 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("queue", LOOPS, member.clocks()));
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
+                metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()));
+        sharedServices = SharedServices.of(serviceParts, threads);
+        mirrors = NodeMirrors.of(serviceParts, sharedServices, fatal);
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
@@ -215,7 +219,7 @@ public final class BrokerNode implements AutoCloseable {
                         metrics,
                         List.of(
                                 logService,
-                                insight.service(),
+                                insight.service(), mirrors.service(),
                                 insight.diagnostics(),
                                 insight.historyService(),
                                 security.service(session::submit))),
@@ -339,6 +343,7 @@ public final class BrokerNode implements AutoCloseable {
     public void close() {
         LOG.info("broker {} is stopping", config.brokerId());
         endpoints.stopping();
+        mirrors.runtime().close();
         await("drain", DRAIN_MS_MAX, session.drain());
         // No later step needs the controller, and the next controller finds this broker drained already.
         await("hand-over of the controller", HAND_OVER_MS_MAX + 1_000, controller.handOver(HAND_OVER_MS_MAX));
@@ -363,6 +368,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Ends everything without ceremony. */
     private void abandon() {
+        mirrors.runtime().close();
         logService.close();
         member.moves().close();
         session.close();

@@ -9,7 +9,7 @@ import java.util.Deque;
  * Measures a regular expression (RE2) as if its counted repeats were written out. Nested repeats multiply, and repeats
  * that follow each other add up. An escape or a character class counts as one character.
  */
-final class ExpandedLength {
+public final class ExpandedLength {
     private static final Pattern REPEAT = Pattern.compile("\\{([0-9]{1,4})(?:,([0-9]{0,4}))?\\}");
     private static final Pattern FLAGS = Pattern.compile("\\(\\?[a-zA-Z-]*\\)");
     private static final String ESCAPE = "\\\\(?:[pPx]\\{[^}]*\\}|.)";
@@ -20,7 +20,7 @@ final class ExpandedLength {
     private ExpandedLength() {}
 
     /** Stops counting above {@code max}. The result for an invalid pattern has no meaning. */
-    static long of(String pattern, long max) {
+    public static long of(String pattern, long max) {
         Deque<Long> groupStarts = new ArrayDeque<>();
         long length = 0;
         // The length of what a repeat at this place would apply to.

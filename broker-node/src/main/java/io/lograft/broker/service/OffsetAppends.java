@@ -50,6 +50,9 @@ public final class OffsetAppends {
      */
     public record Request(PartitionId partition, ByteBuffer batches, int clientLeaderEpoch, long timeoutMs) {}
 
+    /** The leader epoch that the writer knows, or -1, and how long it waits for the commit. */
+    public record Terms(int leaderEpoch, long timeoutMs) {}
+
     /** How a request ended. */
     public sealed interface Outcome {}
 
@@ -93,16 +96,25 @@ public final class OffsetAppends {
                     fault.get().code(), partition.name() + ": " + fault.get().message()));
             return;
         }
+        appendChecked(partition, batches, new Terms(request.clientLeaderEpoch(), request.timeoutMs()), reply);
+    }
+
+    /**
+     * Appends sound batches that follow each other, even to a read-only topic. Calls from one thread keep their order.
+     */
+    public static void appendChecked(PartitionRuntime partition, List<RecordBatch> batches, Terms terms, Consumer<Outcome> reply) {
         Replies replies = new Replies(batches.size(), batches.getLast().nextOffset(), reply);
         List<ProduceWork> works = new ArrayList<>();
         for (RecordBatch batch : batches) {
+            // The first batch meets the check of the ISR, and the last one's commit covers all.
+            boolean isAwaited = works.isEmpty() || works.size() == batches.size() - 1;
             works.add(new ProduceWork(
                     batch.bytes(),
                     batch.header(),
-                    RequiredAcks.ALL,
+                    isAwaited ? RequiredAcks.ALL : RequiredAcks.LEADER,
                     System.nanoTime(),
-                    request.timeoutMs(),
-                    request.clientLeaderEpoch(),
+                    terms.timeoutMs(),
+                    terms.leaderEpoch(),
                     SentSequences.NONE,
                     batch.baseOffset(),
                     (outcome, appendTimeMs) -> replies.take(outcome),

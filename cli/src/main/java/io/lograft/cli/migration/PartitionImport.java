@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import io.lograft.record.ChunkBuilder;
 
 /** Writes the missing records of one partition. For one thread. */
 final class PartitionImport {

@@ -92,6 +92,9 @@ abstract class RpcMatrix {
             DescribeAccess ExplainAccess DescribeSecurity | describe cluster
             ElectLeaders ReassignPartitions UpgradeMetadata SaveMetadata | alter cluster
             DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
+            DescribeMirrors | describe cluster
+            CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster
+            ReportCopies | brokers
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
             Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult | brokers

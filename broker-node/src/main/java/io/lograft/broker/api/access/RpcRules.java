@@ -53,6 +53,7 @@ import io.lograft.proto.v1.TransactionServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import io.lograft.proto.v1.MirrorServiceGrpc;
 
 /**
  * The rule of every gRPC method; {@code docs/operations/security.md} has the same for people. A method without one is
@@ -67,6 +68,7 @@ final class RpcRules {
         groups();
         transactions();
         administration();
+        mirrors();
         operations();
         betweenBrokers();
     }
@@ -213,6 +215,23 @@ final class RpcRules {
         users(AdminServiceGrpc.getTransferMetadataLeadershipMethod()).onCluster(ALTER);
         users(LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod()).onCluster(DESCRIBE);
         users(LogDirectoryServiceGrpc.getMoveReplicaMethod()).onCluster(ALTER);
+    }
+
+    private static void mirrors() {
+        users(MirrorServiceGrpc.getCreateMirrorMethod())
+                .onCluster(ALTER)
+                .checks((call, request) -> {
+                    if (request.getAcls()) {
+                        call.demand(ALTER_ACCESS, Resource.CLUSTER);
+                    }
+                })
+                .changesMetadata();
+        users(MirrorServiceGrpc.getDescribeMirrorsMethod()).onCluster(DESCRIBE);
+        users(MirrorServiceGrpc.getAlterMirrorMethod()).onCluster(ALTER).changesMetadata();
+        users(MirrorServiceGrpc.getEndMirrorMethod()).onCluster(ALTER).changesMetadata();
+        // It reads the source with the mirror's credentials.
+        users(MirrorServiceGrpc.getVerifyMirrorMethod()).onCluster(ALTER);
+        brokers(MirrorServiceGrpc.getReportCopiesMethod());
     }
 
     private static void operations() {

@@ -98,7 +98,8 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
         QUIET.forEach(name -> context.getLogger(name).setLevel(Level.WARN));
         SILENT.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
         HARDWARE_ADDRESS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-        if (Boolean.getBoolean(KAFKA_TOOL_PROPERTY)) {
+        // A mirror reports the trouble with its source itself: once, and without the secrets of its file.
+        if (isBroker || Boolean.getBoolean(KAFKA_TOOL_PROPERTY)) {
             context.getLogger("org.apache.kafka").setLevel(Level.OFF);
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

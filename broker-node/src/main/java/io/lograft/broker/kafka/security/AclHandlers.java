@@ -115,7 +115,8 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
                         rule.isDeny() ? AclPermissionType.DENY : AclPermissionType.ALLOW));
     }
 
-    private static AccessRule rule(AclBinding binding) {
+    /** Throws IllegalArgumentException for an ACL that has no form here. */
+    public static AccessRule rule(AclBinding binding) {
         if (binding.isUnknown()) {
             throw new IllegalArgumentException("a part of " + binding + " is unknown");
         }

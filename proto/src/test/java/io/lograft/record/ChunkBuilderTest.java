@@ -1,14 +1,8 @@
-package io.lograft.cli.migration;
+package io.lograft.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.record.BatchBuilder;
-import io.lograft.record.BatchOptions;
-import io.lograft.record.BatchReader;
-import io.lograft.record.BatchValidator;
-import io.lograft.record.Compression;
-import io.lograft.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

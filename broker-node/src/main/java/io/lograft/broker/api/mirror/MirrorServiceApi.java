@@ -1,0 +1,102 @@
+package io.lograft.broker.api.mirror;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.transport.Callers;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AlterMirrorRequest;
+import io.lograft.proto.v1.AlterMirrorResponse;
+import io.lograft.proto.v1.CreateMirrorRequest;
+import io.lograft.proto.v1.CreateMirrorResponse;
+import io.lograft.proto.v1.DescribeMirrorsRequest;
+import io.lograft.proto.v1.DescribeMirrorsResponse;
+import io.lograft.proto.v1.EndMirrorRequest;
+import io.lograft.proto.v1.EndMirrorResponse;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.ReportCopiesRequest;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the calls about mirrors. Safe for use by several threads. */
+public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorServiceApi.class);
+
+    /** A call blocks its thread, and may hold connections to a source. */
+    private static final int CALLS_MAX = 32;
+
+    private final MirrorRuntime mirrors;
+    private final AccessChanges access;
+    private final Semaphore places = new Semaphore(CALLS_MAX);
+
+    public MirrorServiceApi(MirrorRuntime mirrors, AccessChanges access) {
+        this.mirrors = mirrors;
+        this.access = access;
+    }
+
+    @Override
+    public void createMirror(CreateMirrorRequest request, StreamObserver<CreateMirrorResponse> client) {
+        Optional<Caller> caller = Callers.current();
+        serve(client, () -> mirrors.create(request, acls -> access.alter(caller.orElseThrow(), acls, List.of()).join()));
+    }
+
+    @Override
+    public void describeMirrors(DescribeMirrorsRequest request, StreamObserver<DescribeMirrorsResponse> client) {
+        serve(client, () -> DescribeMirrorsResponse.newBuilder().addAllMirrors(mirrors.describe(request.getName())).build());
+    }
+
+    @Override
+    public void alterMirror(AlterMirrorRequest request, StreamObserver<AlterMirrorResponse> client) {
+        serve(client, () -> {
+            mirrors.alter(request);
+            return AlterMirrorResponse.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void endMirror(EndMirrorRequest request, StreamObserver<EndMirrorResponse> client) {
+        serve(client, () -> mirrors.end(request));
+    }
+
+    @Override
+    public void verifyMirror(VerifyMirrorRequest request, StreamObserver<VerifyMirrorResponse> client) {
+        serve(client, () -> mirrors.verify(request));
+    }
+
+    @Override
+    public void reportCopies(ReportCopiesRequest request, StreamObserver<ReportCopiesResponse> client) {
+        client.onNext(mirrors.report(request.getName()));
+        client.onCompleted();
+    }
+
+    /** The thread has no caller in its context, so its calls to other brokers are made as this broker. */
+    private <R> void serve(StreamObserver<R> client, Callable<R> work) {
+        if (!places.tryAcquire()) {
+            client.onError(GrpcErrors.exception(ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker"));
+            return;
+        }
+        Thread.ofPlatform().name("mirror-call").daemon().start(() -> {
+            try {
+                client.onNext(work.call());
+                client.onCompleted();
+            } catch (MirrorException refused) {
+                client.onError(GrpcErrors.exception(refused.code(), refused.getMessage()));
+            } catch (Exception unforeseen) {
+                LOG.warn("a call about a mirror failed", unforeseen);
+                client.onError(GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed; the broker's log has the cause"));
+            } finally {
+                places.release();
+            }
+        });
+    }
+}

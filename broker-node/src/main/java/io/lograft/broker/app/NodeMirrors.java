@@ -1,0 +1,36 @@
+package io.lograft.broker.app;
+
+import io.grpc.BindableService;
+import io.lograft.broker.api.mirror.MirrorServiceApi;
+import io.lograft.broker.app.config.MirrorConfig;
+import io.lograft.broker.app.services.NodeServices;
+import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.kafka.source.KafkaSourceCluster;
+import io.lograft.broker.mirror.runtime.MirrorContext;
+import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.service.AccessChanges;
+import java.util.function.Consumer;
+
+/** Joins a broker's mirrors to its other parts. */
+record NodeMirrors(MirrorRuntime runtime, BindableService service) {
+
+    /** To be called before the session starts. */
+    static NodeMirrors of(NodeServices.Parts parts, SharedServices shared, Consumer<Throwable> fatal) {
+        MirrorConfig config = parts.config().mirrors();
+        MirrorFiles files = new MirrorFiles(config.directory());
+        MirrorRuntime runtime = new MirrorRuntime(
+                new MirrorContext(
+                        shared.state(),
+                        parts.session()::submit,
+                        parts.registry(),
+                        shared.groups(),
+                        parts.peers()::channelTo,
+                        source -> new KafkaSourceCluster(source, files.read(source.configFile())),
+                        new MirrorContext.Settings(parts.config().topics(), config.topicsInterval(), config.offsetsInterval()),
+                        Clock.SYSTEM),
+                fatal);
+        parts.session().addListener((before, now, records) -> runtime.follow(now));
+        return new NodeMirrors(runtime, new MirrorServiceApi(runtime, new AccessChanges(parts.session()::submit)));
+    }
+}

@@ -1,0 +1,277 @@
+package io.lograft.broker.kafka.source;
+
+import io.lograft.broker.kafka.security.AclHandlers;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+
+/** A mirror's source, asked with Kafka's protocol. For one thread. */
+public final class KafkaSourceCluster implements SourceCluster {
+    private static final int TOPICS_PER_REQUEST = 200;
+
+    private final SourceConnections connections;
+    private final List<Node> bootstrap;
+    private Map<Integer, Node> brokers = Map.of();
+
+    /** Connects on first use. Throws {@link MirrorException} if the content of the source's file cannot be used. */
+    public KafkaSourceCluster(Mirror.Source source, Map<String, String> configFile) {
+        SourceProperties properties = new SourceProperties(source, configFile);
+        bootstrap = properties.bootstrap();
+        connections = new SourceConnections(properties);
+    }
+
+    @Override
+    public CompletableFuture<SourceView> view() {
+        return view(MetadataRequest.Builder.allTopics());
+    }
+
+    @Override
+    public CompletableFuture<SourceView> view(Collection<String> topics) {
+        return view(new MetadataRequest.Builder(List.copyOf(topics), false));
+    }
+
+    /** Asks one broker after the other. The known ones come last, for the time when the given addresses are down. */
+    private CompletableFuture<SourceView> view(MetadataRequest.Builder request) {
+        List<Node> others = Stream.concat(bootstrap.stream().skip(1), brokers.values().stream()).toList();
+        CompletableFuture<MetadataResponse> answer = connections.ask(bootstrap.getFirst(), request, MetadataResponse.class);
+        for (Node node : others) {
+            answer = answer.exceptionallyCompose(failure -> connections.ask(node, request, MetadataResponse.class));
+        }
+        return answer.thenApply(this::viewOf);
+    }
+
+    private SourceView viewOf(MetadataResponse response) {
+        if (response.brokersById().isEmpty() || response.clusterId() == null) {
+            throw MirrorException.ofSource("the source names no broker or no cluster id; it may still be starting");
+        }
+        brokers = new TreeMap<>(response.brokersById());
+        SortedMap<String, SourceView.Topic> topics = new TreeMap<>();
+        Map<String, String> refusals = new HashMap<>();
+        for (MetadataResponseTopic topic : response.data().topics()) {
+            Errors error = Errors.forCode(topic.errorCode());
+            if (error == Errors.NONE && !topic.partitions().isEmpty()) {
+                topics.put(topic.name(), topicOf(topic, response.hasReliableLeaderEpochs()));
+            } else if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+                refusals.put(topic.name(), refusal(error, "topic " + topic.name()));
+            }
+        }
+        return new SourceView(response.clusterId(), List.copyOf(brokers.keySet()), topics, refusals);
+    }
+
+    private static SourceView.Topic topicOf(MetadataResponseTopic topic, boolean hasEpochs) {
+        List<SourceView.Leader> leaders = new ArrayList<>(Collections.nCopies(topic.partitions().size(), SourceView.Leader.NONE));
+        topic.partitions()
+                .forEach(partition -> leaders.set(
+                        partition.partitionIndex(),
+                        new SourceView.Leader(partition.leaderId(), hasEpochs ? partition.leaderEpoch() : -1)));
+        TopicId id = new TopicId(topic.topicId().getMostSignificantBits(), topic.topicId().getLeastSignificantBits());
+        return new SourceView.Topic(topic.name(), id, topic.isInternal(), leaders);
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(int broker, List<Read> reads, int waitMs, int bytesMax) {
+        SourceFetch fetch = new SourceFetch(reads, waitMs, bytesMax);
+        return ask(broker, fetch, FetchResponse.class)
+                .thenCompose(response -> withLogStarts(broker, fetch.answers(response)))
+                .exceptionally(failure -> fetch.allUnavailable(MirrorException.of(failure).getMessage()));
+    }
+
+    private CompletableFuture<Map<TopicPartition, SourceAnswer>> withLogStarts(int broker, Map<TopicPartition, SourceAnswer> answers) {
+        List<TopicPartition> outside = answers.keySet().stream()
+                .filter(partition -> answers.get(partition) instanceof SourceAnswer.OutOfRange)
+                .toList();
+        if (outside.isEmpty()) {
+            return CompletableFuture.completedFuture(answers);
+        }
+        return offsets(broker, outside, Edge.LOG_START).handle((starts, failure) -> {
+            outside.forEach(partition -> answers.put(
+                    partition,
+                    failure == null
+                            ? new SourceAnswer.OutOfRange(starts.get(partition))
+                            : new SourceAnswer.Unavailable(MirrorException.of(failure).getMessage())));
+            return answers;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Long>> offsets(int broker, Collection<TopicPartition> partitions, Edge edge) {
+        long time = edge == Edge.LOG_START ? ListOffsetsRequest.EARLIEST_TIMESTAMP : ListOffsetsRequest.LATEST_TIMESTAMP;
+        Map<String, ListOffsetsTopic> topics = new TreeMap<>();
+        partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                .partitions()
+                .add(new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(time)));
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.Builder.forConsumer(
+                        true, edge == Edge.LAST_STABLE_OFFSET ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED)
+                .setTargetTimes(List.copyOf(topics.values()));
+        return ask(broker, request, ListOffsetsResponse.class).thenApply(response -> {
+            Map<TopicPartition, Long> offsets = new TreeMap<>();
+            response.topics().forEach(topic -> topic.partitions().forEach(answer -> {
+                TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
+                check(answer.errorCode(), "the offsets of " + partition);
+                offsets.put(partition, answer.offset());
+            }));
+            if (!offsets.keySet().containsAll(partitions)) {
+                throw MirrorException.ofSource("the source's list of offsets leaves a partition out");
+            }
+            return offsets;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Settings>> settings(int broker, Collection<String> topics) {
+        Map<String, Settings> found = new HashMap<>();
+        topics.forEach(topic -> found.put(topic, new Settings(Map.of(), Set.of(), "the source leaves them out")));
+        return inParts(List.copyOf(topics), TOPICS_PER_REQUEST, part -> {
+                    DescribeConfigsRequestData request = new DescribeConfigsRequestData();
+                    part.forEach(topic -> request.resources()
+                            .add(new DescribeConfigsRequestData.DescribeConfigsResource()
+                                    .setResourceType(ConfigResource.Type.TOPIC.id())
+                                    .setResourceName(topic)
+                                    .setConfigurationKeys(null)));
+                    return ask(broker, new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class)
+                            .thenAccept(response -> response.data().results()
+                                    .forEach(result -> found.replace(result.resourceName(), settingsOf(result))));
+                })
+                .thenApply(done -> found);
+    }
+
+    private static Settings settingsOf(DescribeConfigsResult result) {
+        Errors error = Errors.forCode(result.errorCode());
+        Settings settings = new Settings(new TreeMap<>(), new HashSet<>(), error == Errors.NONE ? "" : refusal(error, "DescribeConfigs"));
+        result.configs().stream().filter(config -> config.value() != null).forEach(config -> {
+            settings.values().put(config.name(), config.value());
+            if (config.configSource() == DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG.id()) {
+                settings.defaults().add(config.name());
+            }
+        });
+        return settings;
+    }
+
+    @Override
+    public CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value) {
+        IncrementalAlterConfigsRequestData.AlterConfigsResource resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName(topic);
+        resource.configs()
+                .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
+                        .setName(key)
+                        .setValue(value.orElse(null))
+                        .setConfigOperation((value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE).id()));
+        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+        request.resources().add(resource);
+        return ask(broker, new IncrementalAlterConfigsRequest.Builder(request), IncrementalAlterConfigsResponse.class)
+                .thenAccept(response -> response.data().responses()
+                        .forEach(result -> check(result.errorCode(), "a change of " + key + " of topic " + topic)));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected) {
+        return node(broker).thenCompose(node -> new SourceGroups(connections, node).read(selected));
+    }
+
+    @Override
+    public CompletableFuture<Acls> acls(int broker) {
+        return ask(broker, new DescribeAclsRequest.Builder(AclBindingFilter.ANY), DescribeAclsResponse.class)
+                .thenApply(response -> {
+                    check(response.data().errorCode(), "the list of ACLs");
+                    Acls acls = new Acls(new ArrayList<>(), new ArrayList<>());
+                    for (AclBinding binding : DescribeAclsResponse.aclBindings(response.acls())) {
+                        try {
+                            acls.rules().add(AclHandlers.rule(binding));
+                        } catch (IllegalArgumentException unknownHere) {
+                            acls.foreign().add(binding.toString());
+                        }
+                    }
+                    return acls;
+                });
+    }
+
+    private <R> CompletableFuture<R> ask(int broker, AbstractRequest.Builder<?> request, Class<R> type) {
+        return node(broker).thenCompose(node -> connections.ask(node, request, type));
+    }
+
+    private CompletableFuture<Node> node(int broker) {
+        return brokers.containsKey(broker)
+                ? CompletableFuture.completedFuture(brokers.get(broker))
+                : CompletableFuture.failedFuture(MirrorException.ofSource("the source's broker " + broker + " is not live"));
+    }
+
+    /** Asks about one part of the items after the other, so that no answer is too large. */
+    static <T> CompletableFuture<Void> inParts(List<T> items, int partSize, Function<List<T>, CompletableFuture<Void>> ask) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < items.size(); from += partSize) {
+            List<T> part = items.subList(from, Math.min(items.size(), from + partSize));
+            done = done.thenCompose(before -> ask.apply(part));
+        }
+        return done;
+    }
+
+    static void check(short errorCode, String asked) {
+        if (errorCode != Errors.NONE.code()) {
+            throw MirrorException.ofSource(refusal(Errors.forCode(errorCode), asked));
+        }
+    }
+
+    private static String refusal(Errors error, String asked) {
+        return "the source refuses " + asked + " with " + error;
+    }
+
+    @Override
+    public void poll(long waitMs) {
+        connections.poll(waitMs);
+    }
+
+    @Override
+    public void wakeUp() {
+        connections.wakeUp();
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

@@ -1,0 +1,179 @@
+package io.lograft.broker.kafka.source;
+
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.AddressText;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientResponse;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.MetadataRecoveryStrategy;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+import java.util.HashMap;
+
+/** One connection to each broker of a source. A request is tried once, and ends in limited time. For one thread. */
+final class SourceConnections implements AutoCloseable {
+    /** What does not speak Kafka's protocol seems to announce an answer of a gigabyte, which must not be allocated. */
+    private static final int ANSWER_BYTES_MAX = 64 << 20;
+
+    private static final int ANSWER_MS = 30_000;
+    private static final long CONNECT_MS = 10_000;
+    private static final long BACKOFF_MS = 100;
+    private static final long BACKOFF_MS_MAX = 2_000;
+    private static final long IDLE_MS = 300_000;
+    private static final int IN_FLIGHT_MAX = 5;
+
+    private record Waiting(
+            Node node, AbstractRequest.Builder<?> request, long deadlineMs, CompletableFuture<AbstractResponse> answer) {}
+
+    private final SourceProperties properties;
+    private final Metrics metrics;
+    private final ApiVersions versions = new ApiVersions();
+    private final NetworkClient client;
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final Map<Long, CompletableFuture<AbstractResponse>> open = new HashMap<>();
+    private long lastCall;
+    private boolean isClosed;
+
+    SourceConnections(SourceProperties properties) {
+        this.properties = properties;
+        LogContext log = new LogContext();
+        ChannelBuilder channels;
+        try {
+            channels = ClientUtils.createChannelBuilder(new AdminClientConfig(properties.forClient()), Time.SYSTEM, log);
+        } catch (KafkaException | IllegalArgumentException | SecurityException wrong) {
+            throw properties.unusable(wrong);
+        }
+        metrics = new Metrics();
+        client = new NetworkClient(
+                new Selector(ANSWER_BYTES_MAX, IDLE_MS, metrics, Time.SYSTEM, "mirror", Map.of(), false, channels, log),
+                new ManualMetadataUpdater(),
+                properties.clientId(),
+                IN_FLIGHT_MAX,
+                BACKOFF_MS,
+                BACKOFF_MS_MAX,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                Selectable.USE_DEFAULT_BUFFER_SIZE,
+                ANSWER_MS,
+                CONNECT_MS,
+                CONNECT_MS,
+                Time.SYSTEM,
+                true,
+                versions,
+                log,
+                MetadataRecoveryStrategy.NONE);
+    }
+
+    <R> CompletableFuture<R> ask(Node node, AbstractRequest.Builder<?> request, Class<R> type) {
+        if (isClosed) {
+            return CompletableFuture.failedFuture(closed());
+        }
+        CompletableFuture<AbstractResponse> answer = new CompletableFuture<>();
+        long call = ++lastCall;
+        open.put(call, answer);
+        waiting.add(new Waiting(node, request, Time.SYSTEM.milliseconds() + ANSWER_MS, answer));
+        return answer.whenComplete((response, failure) -> forget(call)).thenApply(type::cast);
+    }
+
+    private void forget(long call) {
+        open.keySet().remove(call);
+    }
+
+    /** True if a broker that has answered before knows this version of a request. */
+    boolean knows(Node node, ApiKeys request, int version) {
+        return Optional.ofNullable(versions.get(node.idString()))
+                .map(known -> known.apiVersion(request))
+                .filter(range -> range.maxVersion() >= version)
+                .isPresent();
+    }
+
+    void poll(long waitMs) {
+        long nowMs = Time.SYSTEM.milliseconds();
+        int openBefore = open.size();
+        for (int left = waiting.size(); left > 0; left--) {
+            send(waiting.remove(), nowMs);
+        }
+        try {
+            client.poll(open.size() < openBefore ? 0 : waitMs, nowMs);
+        } catch (KafkaException | IllegalStateException | IllegalArgumentException garbled) {
+            // An answer could not be parsed, and it is not known whose it was.
+            MirrorException failure =
+                    MirrorException.ofSource("the source does not answer in Kafka's protocol: " + properties.describe(garbled));
+            List.copyOf(open.values()).forEach(answer -> answer.completeExceptionally(failure));
+        }
+    }
+
+    private void send(Waiting call, long nowMs) {
+        Node node = call.node();
+        if (call.answer().isDone()) {
+            return;
+        }
+        if (client.ready(node, nowMs)) {
+            client.send(
+                    client.newClientRequest(node.idString(), call.request(), nowMs, true, ANSWER_MS, response -> answered(call, response)),
+                    nowMs);
+        } else if (client.connectionFailed(node) || nowMs > call.deadlineMs()) {
+            call.answer().completeExceptionally(unreachable(node, client.authenticationException(node)));
+        } else {
+            waiting.add(call);
+        }
+    }
+
+    private void answered(Waiting call, ClientResponse response) {
+        if (response.hasResponse()) {
+            call.answer().complete(response.responseBody());
+        } else if (response.versionMismatch() != null) {
+            call.answer().completeExceptionally(MirrorException.ofSource(address(call.node()) + " is too old for "
+                    + call.request().apiKey().name + ": " + response.versionMismatch().getMessage()));
+        } else {
+            call.answer().completeExceptionally(unreachable(call.node(), response.authenticationException()));
+        }
+    }
+
+    private MirrorException unreachable(Node node, AuthenticationException refusal) {
+        return MirrorException.ofSource(
+                refusal == null
+                        ? address(node) + " cannot be reached, or has closed the connection. It must speak Kafka's"
+                                + " protocol, and TLS or SASL need --from-config"
+                        : "signing in at " + address(node) + " failed: " + properties.describe(refusal));
+    }
+
+    private static String address(Node node) {
+        return AddressText.of(TopicRules.abbreviate(node.host()), node.port());
+    }
+
+    private static MirrorException closed() {
+        return MirrorException.ofSource("the connection to the source was closed");
+    }
+
+    void wakeUp() {
+        client.wakeup();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        client.close();
+        metrics.close();
+        List.copyOf(open.values()).forEach(answer -> answer.completeExceptionally(closed()));
+    }
+}

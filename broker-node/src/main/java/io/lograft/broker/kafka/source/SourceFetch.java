@@ -1,0 +1,113 @@
+package io.lograft.broker.kafka.source;
+
+import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+
+/** One Fetch request of a mirror, and the meaning of its response. Pure. */
+final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
+    private static final short LAST_WITH_NAMES = 12;
+    private static final short FIRST_WITH_LAST_EPOCH = 12;
+
+    private final List<SourceCluster.Read> reads;
+    private final int waitMs;
+    private final int bytesMax;
+
+    SourceFetch(List<SourceCluster.Read> reads, int waitMs, int bytesMax) {
+        super(
+                ApiKeys.FETCH,
+                ApiKeys.FETCH.oldestVersion(),
+                reads.stream().anyMatch(read -> read.topicId().equals(TopicLink.Origin.NO_ID))
+                        ? LAST_WITH_NAMES
+                        : ApiKeys.FETCH.latestVersion(false));
+        this.reads = reads;
+        this.waitMs = waitMs;
+        this.bytesMax = bytesMax;
+    }
+
+    @Override
+    public FetchRequest build(short version) {
+        FetchRequestData request = new FetchRequestData()
+                .setMaxWaitMs(waitMs)
+                .setMinBytes(1)
+                .setMaxBytes(bytesMax)
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id());
+        List<FetchRequestData.FetchTopic> topics = request.topics();
+        for (SourceCluster.Read read : reads) {
+            if (topics.isEmpty() || !topics.getLast().topic().equals(read.partition().topic())) {
+                topics.add(new FetchRequestData.FetchTopic().setTopic(read.partition().topic()).setTopicId(id(read)));
+            }
+            topics.getLast()
+                    .partitions()
+                    .add(new FetchRequestData.FetchPartition()
+                            .setPartition(read.partition().partition())
+                            .setCurrentLeaderEpoch(read.leaderEpoch())
+                            .setFetchOffset(read.offset())
+                            .setLastFetchedEpoch(version >= FIRST_WITH_LAST_EPOCH ? read.lastEpoch() : -1)
+                            .setPartitionMaxBytes(bytesMax / Math.min(reads.size(), 4)));
+        }
+        return new FetchRequest(request, version);
+    }
+
+    private static Uuid id(SourceCluster.Read read) {
+        return new Uuid(read.topicId().high(), read.topicId().low());
+    }
+
+    /** An {@code OutOfRange} among the answers has no log start yet, because sources do not tell it here. */
+    Map<TopicPartition, SourceAnswer> answers(FetchResponse response) {
+        Map<TopicPartition, SourceAnswer> answers = allUnavailable(
+                response.error() == Errors.NONE ? "the source's answer leaves the partition out" : refusal(response.error()));
+        Map<Uuid, String> names = new HashMap<>();
+        reads.forEach(read -> names.put(id(read), read.partition().topic()));
+        for (FetchResponseData.FetchableTopicResponse topic : response.data().responses()) {
+            String name = topic.topic().isEmpty() ? names.get(topic.topicId()) : topic.topic();
+            topic.partitions()
+                    .forEach(partition -> answers.replace(new TopicPartition(name, partition.partitionIndex()), answer(partition)));
+        }
+        return answers;
+    }
+
+    Map<TopicPartition, SourceAnswer> allUnavailable(String reason) {
+        Map<TopicPartition, SourceAnswer> answers = new HashMap<>();
+        SourceAnswer unavailable = new SourceAnswer.Unavailable(reason);
+        reads.forEach(read -> answers.put(read.partition(), unavailable));
+        return answers;
+    }
+
+    private static SourceAnswer answer(FetchResponseData.PartitionData partition) {
+        Errors error = Errors.forCode(partition.errorCode());
+        if (error != Errors.NONE) {
+            return error == Errors.OFFSET_OUT_OF_RANGE ? new SourceAnswer.OutOfRange(-1) : new SourceAnswer.Unavailable(refusal(error));
+        }
+        if (FetchResponse.isDivergingEpoch(partition)) {
+            return new SourceAnswer.Diverged(partition.divergingEpoch().endOffset());
+        }
+        return new SourceAnswer.Records(
+                ((MemoryRecords) FetchResponse.recordsOrFail(partition)).buffer(),
+                Stream.ofNullable(partition.abortedTransactions())
+                        .flatMap(List::stream)
+                        .map(aborted -> new SourceAnswer.Aborted(aborted.producerId(), aborted.firstOffset()))
+                        .toList(),
+                partition.logStartOffset(),
+                partition.lastStableOffset() < 0 ? partition.highWatermark() : partition.lastStableOffset());
+    }
+
+    private static String refusal(Errors error) {
+        return "the source answers a fetch with " + error;
+    }
+}

@@ -1,0 +1,102 @@
+package io.lograft.broker.kafka.source;
+
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.utils.Utils;
+
+/** The address of a source, and the content of its {@code client.properties}. It keeps their secrets out of messages. Pure. */
+final class SourceProperties {
+    private static final Pattern SECRET_KEY = Pattern.compile("(?i).*(password|secret|jaas|\\.key|token|user\\.info)([.].*)?");
+    private static final int WORD_CHARS_MIN = 3;
+    private static final int MESSAGE_CHARS_MAX = 500;
+
+    private final Mirror.Source source;
+    private final Map<String, String> settings;
+
+    /** Throws {@link MirrorException} unless the file may be used for this address. */
+    SourceProperties(Mirror.Source source, Map<String, String> settings) {
+        this.source = source;
+        this.settings = settings;
+        checkAddress();
+    }
+
+    /** The user who creates a mirror chooses the address, and must not be able to send the file's password elsewhere. */
+    private void checkAddress() {
+        String allowed = settings.getOrDefault(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, "");
+        boolean signsIn = settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "")
+                .toUpperCase(Locale.ROOT)
+                .contains("SASL");
+        if ((signsIn || !allowed.isBlank()) && !addresses(allowed).containsAll(addresses(source.address()))) {
+            throw new MirrorException(
+                    ErrorCode.INVALID_CONFIG,
+                    source.configFile() + " is used only for the addresses in its bootstrap.servers, so that its"
+                            + " credentials go nowhere else. Add " + source.address() + " there");
+        }
+    }
+
+    private static List<String> addresses(String list) {
+        return Stream.of(list.split(","))
+                .map(address -> address.strip().replaceFirst("^\\w+://", "").toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    /** With negative ids, which no broker has. */
+    List<Node> bootstrap() {
+        List<Node> nodes = new ArrayList<>();
+        for (String address : addresses(source.address())) {
+            nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), Utils.getPort(address)));
+        }
+        return nodes;
+    }
+
+    Map<String, String> forClient() {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, source.address());
+        return all;
+    }
+
+    String clientId() {
+        return settings.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, "lograft-mirror");
+    }
+
+    /** The messages of a failure and its causes. The parser of JAAS lines quotes the word at which it stops. */
+    String describe(Throwable failure) {
+        String text = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(4)
+                .map(cause -> Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()))
+                .distinct()
+                .collect(Collectors.joining(": "));
+        // A secret can contain quotes, spaces and the like, so the parser may quote any part of it.
+        text = text.replaceAll("'[^ ]*'", "'...'");
+        for (String word : secretWords()) {
+            text = text.replaceAll("(?<![\\p{Alnum}])" + Pattern.quote(word) + "(?![\\p{Alnum}])", "...");
+        }
+        return text.length() > MESSAGE_CHARS_MAX ? text.substring(0, MESSAGE_CHARS_MAX) + "..." : text;
+    }
+
+    private List<String> secretWords() {
+        return settings.entrySet().stream()
+                .filter(setting -> SECRET_KEY.matcher(setting.getKey()).matches())
+                .flatMap(setting -> Stream.of(setting.getValue().split("[\\s\"';=]+")))
+                .filter(word -> word.length() >= WORD_CHARS_MIN && !word.matches("username|password|required"))
+                .sorted(Comparator.comparingInt(String::length).reversed())
+                .toList();
+    }
+
+    MirrorException unusable(Throwable failure) {
+        return new MirrorException(ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + describe(failure));
+    }
+}

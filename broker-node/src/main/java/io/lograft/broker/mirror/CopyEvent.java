@@ -1,0 +1,28 @@
+package io.lograft.broker.mirror;
+
+/** What happens to a {@link PartitionCopy}. */
+public sealed interface CopyEvent {
+
+    /** The own log was read, as the copy asked for. With {@code keepsRecords} it has a retention of its own. */
+    record Opened(OwnTail tail, boolean isCompacted, boolean keepsRecords) implements CopyEvent {}
+
+    /** The read that the copy asked for is on its way. */
+    record ReadSent() implements CopyEvent {}
+
+    record Answered(SourceAnswer answer) implements CopyEvent {}
+
+    /** An append is committed. */
+    record Appended(long nextOffset) implements CopyEvent {}
+
+    /** An append has failed; a part of it may be in the log. */
+    record AppendRefused(String reason) implements CopyEvent {}
+
+    /** The source has no leader, or another one. */
+    record Interrupted(String reason) implements CopyEvent {}
+
+    /** The source's cluster or topic is not the one that has been copied. */
+    record Replaced(String reason) implements CopyEvent {}
+
+    /** The metadata want the partition to be copied, or no longer. A failed copy starts again only after a stop. */
+    record Wanted(boolean isWanted) implements CopyEvent {}
+}

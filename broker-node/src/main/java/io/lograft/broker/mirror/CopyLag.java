@@ -1,0 +1,60 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.record.RecordBatch;
+import java.util.List;
+
+/**
+ * How far a copy is behind. The lag in time is the time since the copy last had everything that the source had. So it
+ * also grows while the source does not answer, and it needs neither the source's clock nor the producers'. Pure.
+ */
+public final class CopyLag {
+    private static final long NONE = -1;
+
+    private long sourceEndOffset = NONE;
+    private long completeAtMs;
+    private boolean wasEverComplete;
+
+    /** An end of the source that the copy has yet to reach, and when it was seen. */
+    private long goalOffset = NONE;
+
+    private long goalSeenMs;
+    private long newestRecordWallMs = NONE;
+
+    CopyLag(long nowMs) {
+        completeAtMs = nowMs;
+    }
+
+    void sourceEndsAt(long offset, long committedOffset, long nowMs) {
+        sourceEndOffset = offset;
+        if (goalOffset == NONE) {
+            goalOffset = offset;
+            goalSeenMs = nowMs;
+        }
+        committed(committedOffset);
+    }
+
+    void committed(long offset) {
+        if (goalOffset != NONE && offset >= goalOffset) {
+            completeAtMs = goalSeenMs;
+            wasEverComplete = true;
+            goalOffset = NONE;
+        }
+    }
+
+    void copied(List<RecordBatch> batches) {
+        if (!batches.isEmpty()) {
+            newestRecordWallMs = batches.getLast().header().maxTimestampMs();
+        }
+    }
+
+    /** The source's last stable offset when it last answered; -1 if it never did. */
+    public long sourceEndOffset() {
+        return sourceEndOffset;
+    }
+
+    /** Until a backlog is worked off for the first time, only the timestamp of its records tells how old it is. */
+    public long millis(long nowMs, long wallMs) {
+        boolean isInBacklog = !wasEverComplete && goalOffset != NONE && newestRecordWallMs > 0;
+        return Math.max(nowMs - completeAtMs, isInBacklog ? wallMs - newestRecordWallMs : 0);
+    }
+}

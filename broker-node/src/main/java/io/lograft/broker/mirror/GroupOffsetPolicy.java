@@ -1,0 +1,75 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.mirror.SourceCluster.Position;
+import io.lograft.model.TopicPartition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides which of a source's committed offsets are committed here.
+ *
+ * <ul>
+ *   <li>An offset is never beyond the copied records, or its consumer would reset after a failover.
+ *   <li>A group that has moved here does not fall back to its last offset at the source, even while it has no members.
+ * </ul>
+ *
+ * It remembers what it has handled. Without that memory it only moves offsets forward. Pure; for one thread.
+ */
+public final class GroupOffsetPolicy {
+    /** An offset that does not change is committed again after this time, or it would expire here. */
+    static final long RENEWAL_MS = 3_600_000;
+
+    private record Handled(Position position, long atMs) {}
+
+    private final Map<String, Map<TopicPartition, Handled>> handled = new HashMap<>();
+
+    /** The offsets that need a look at the group here; {@code ends} has the partitions that are being mirrored. */
+    public Map<TopicPartition, Position> due(
+            String group, Map<TopicPartition, Position> source, Map<TopicPartition, Long> ends, long nowMs) {
+        Map<TopicPartition, Position> due = new TreeMap<>();
+        source.forEach((partition, position) -> {
+            if (position.offset() >= 0 && ends.containsKey(partition)) {
+                Position clamped = new Position(Math.min(position.offset(), ends.get(partition)), position.metadata());
+                Handled last = last(group, partition);
+                if (last == null || !last.position().equals(clamped) || nowMs - last.atMs() >= RENEWAL_MS) {
+                    due.put(partition, clamped);
+                }
+            }
+        });
+        return due;
+    }
+
+    /** Those of the due offsets that are to be committed, given the group's offsets here. */
+    public Map<TopicPartition, Position> commits(
+            String group, Map<TopicPartition, Position> due, Map<TopicPartition, Long> here) {
+        Map<TopicPartition, Position> commits = new TreeMap<>(due);
+        commits.entrySet().removeIf(entry -> !replaces(entry.getValue(), last(group, entry.getKey()), here.get(entry.getKey())));
+        return commits;
+    }
+
+    private static boolean replaces(Position wanted, Handled last, Long here) {
+        if (here == null || (last != null && last.position().offset() == here)) {
+            return true;
+        }
+        boolean isRenewal = last != null && last.position().equals(wanted);
+        return !isRenewal && here <= wanted.offset();
+    }
+
+    /** The commits that followed from these due offsets have succeeded. */
+    public void done(String group, Map<TopicPartition, Position> due, long nowMs) {
+        Map<TopicPartition, Handled> ofGroup = handled.computeIfAbsent(group, first -> new HashMap<>());
+        due.forEach((partition, position) -> ofGroup.put(partition, new Handled(position, nowMs)));
+    }
+
+    /** Forgets the groups that the source no longer has. */
+    public void retain(Set<String> groups) {
+        handled.keySet().retainAll(groups);
+    }
+
+    /** Null if there is none. */
+    private Handled last(String group, TopicPartition partition) {
+        return handled.getOrDefault(group, Map.of()).get(partition);
+    }
+}

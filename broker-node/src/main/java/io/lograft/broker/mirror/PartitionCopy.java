@@ -1,0 +1,294 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.record.ChunkBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how one leadership of one partition copies its source. It stores nothing: its position is the end of its own
+ * log. After any trouble it reads that end again, and compares it with the source before it appends.
+ *
+ * <pre>
+ * STOPPED  → OPENING   the metadata want it copied
+ * OPENING  → CHECKING  the own tail was read
+ * CHECKING → COPYING   the source has the same records there
+ * any      → OPENING   trouble on either side
+ * any      → FAILED    the source has lost records that were copied, was replaced, or has a batch that cannot be copied
+ * any      → STOPPED   the metadata no longer want it copied
+ * </pre>
+ *
+ * Pure. Owned by: the mirror's fetcher.
+ */
+public final class PartitionCopy {
+    static final long RETRY_MS = 500;
+
+    /** A deposed leader of the source can seem to lack records, so a finding must last this long to be a failure. */
+    static final long DOUBT_MS = 5_000;
+
+    /** With more than one, the next read overlaps the commit. */
+    private static final int APPENDS_MAX = 2;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** See the class comment. */
+    public enum Phase {
+        STOPPED,
+        OPENING,
+        CHECKING,
+        COPYING,
+        FAILED
+    }
+
+    /** Where the source is to be read; {@code lastEpoch} is the source's epoch of the batch before, or -1. */
+    public record Place(long offset, int lastEpoch) {}
+
+    private final CopyLag lag;
+    private Phase phase = Phase.STOPPED;
+    private String trouble = "";
+    private long retryAtMs;
+    private long doubtSinceMs = NEVER;
+    private boolean isReading;
+    private int appendCount;
+
+    /** Null before the first one. */
+    private CopyEvent.Opened opened;
+
+    /** The tail is known to be equal below this offset. */
+    private long checkedOffset;
+
+    /** The check found nothing to compare, so the next read asks whether the source's log reaches the own end. */
+    private boolean isProbing;
+
+    private long nextOffset;
+    private int lastEpoch = -1;
+    private long committedOffset;
+    private long wantedStartOffset;
+    private long advancedStartOffset;
+
+    public PartitionCopy(long nowMs) {
+        lag = new CopyLag(nowMs);
+        retryAtMs = nowMs;
+    }
+
+    public void on(CopyEvent event, long nowMs, List<CopyEffect> effects) {
+        switch (event) {
+            case CopyEvent.Wanted(boolean isWanted) -> want(isWanted);
+            case CopyEvent.Opened own -> open(own);
+            case CopyEvent.ReadSent sent -> isReading = true;
+            case CopyEvent.Answered(SourceAnswer answer) -> {
+                isReading = false;
+                if (phase == Phase.CHECKING || phase == Phase.COPYING) {
+                    answered(answer, nowMs, effects);
+                }
+            }
+            case CopyEvent.Appended(long next) -> {
+                appendCount--;
+                committedOffset = Math.max(committedOffset, next);
+                lag.committed(committedOffset);
+                if (phase == Phase.COPYING) {
+                    trouble = "";
+                    followLogStart(effects);
+                }
+            }
+            case CopyEvent.AppendRefused(String reason) -> {
+                appendCount--;
+                // An append behind a refused one is refused for that reason only.
+                if (phase == Phase.COPYING) {
+                    interrupt(reason, nowMs);
+                }
+            }
+            case CopyEvent.Interrupted(String reason) -> interrupt(reason, nowMs);
+            case CopyEvent.Replaced(String reason) -> fail(reason, effects);
+        }
+    }
+
+    /** True if the shell is to answer with {@link CopyEvent.Opened}, once all of the own log is committed. */
+    public boolean needsOwnTail(long nowMs) {
+        return phase == Phase.OPENING && !isReading && appendCount == 0 && nowMs >= retryAtMs;
+    }
+
+    /** The read that is due; empty while the copy waits for something else. */
+    public Optional<Place> nextRead() {
+        if (isReading || appendCount >= APPENDS_MAX) {
+            return Optional.empty();
+        }
+        return switch (phase) {
+            case CHECKING -> Optional.of(new Place(isProbing ? nextOffset : checkedOffset, -1));
+            case COPYING -> Optional.of(new Place(nextOffset, lastEpoch));
+            case STOPPED, OPENING, FAILED -> Optional.empty();
+        };
+    }
+
+    private void want(boolean isWanted) {
+        if (!isWanted) {
+            if (phase == Phase.FAILED) {
+                lastEpoch = -1;
+            }
+            phase = Phase.STOPPED;
+            trouble = "";
+            doubtSinceMs = NEVER;
+        } else if (phase == Phase.STOPPED) {
+            phase = Phase.OPENING;
+        }
+    }
+
+    private void open(CopyEvent.Opened own) {
+        OwnTail tail = own.tail();
+        lastEpoch = tail.endOffset() == nextOffset ? lastEpoch : -1;
+        opened = own;
+        nextOffset = tail.endOffset();
+        committedOffset = tail.endOffset();
+        isProbing = false;
+        lag.copied(tail.batches());
+        checkedUpTo(tail.fromOffset());
+    }
+
+    private void checkedUpTo(long offset) {
+        checkedOffset = offset;
+        phase = offset < nextOffset ? Phase.CHECKING : Phase.COPYING;
+    }
+
+    private void answered(SourceAnswer answer, long nowMs, List<CopyEffect> effects) {
+        switch (answer) {
+            case SourceAnswer.Unavailable(String reason) -> interrupt(reason, nowMs);
+            case SourceAnswer.Diverged(long end) ->
+                doubt(
+                        "the source has lost records: it was truncated to offset " + end + ", and the copy ends at " + nextOffset,
+                        nowMs,
+                        effects);
+            case SourceAnswer.OutOfRange(long start) -> outOfRange(start, nowMs, effects);
+            case SourceAnswer.Records records when phase == Phase.COPYING -> copy(records, nowMs, effects);
+            case SourceAnswer.Records records -> check(records, nowMs, effects);
+        }
+    }
+
+    private void outOfRange(long sourceStart, long nowMs, List<CopyEffect> effects) {
+        if (phase == Phase.CHECKING && sourceStart > checkedOffset) {
+            // What the source has deleted cannot be compared.
+            checkedUpTo(sourceStart);
+        } else if (sourceStart > nextOffset) {
+            skipTo(sourceStart, effects);
+        } else {
+            doubt("the source has lost records: its log ends before offset " + nextOffset + ", where the copy ends", nowMs, effects);
+        }
+    }
+
+    private void check(SourceAnswer.Records answer, long nowMs, List<CopyEffect> effects) {
+        if (isProbing) {
+            // The log is long enough. A new leader learns only after a while how much of it is committed.
+            interrupt("the source has committed only up to offset " + answer.lastStableOffset() + ", and the copy ends at " + nextOffset, nowMs);
+            return;
+        }
+        SourceBatches batches = new SourceBatches(answer, checkedOffset);
+        if (batches.nextOffset() == checkedOffset) {
+            isProbing = true;
+            batches.fault().ifPresent(fault -> doubt(fault, nowMs, effects));
+            return;
+        }
+        RecordMatch.Scope scope =
+                new RecordMatch.Scope(checkedOffset, Math.min(nextOffset, batches.nextOffset()), opened.isCompacted());
+        Optional<String> difference = RecordMatch.of(opened.tail().batches(), batches.visible(), scope).difference();
+        if (difference.isPresent()) {
+            fail("the source has lost records, or was replaced: " + difference.get(), effects);
+        } else {
+            checkedUpTo(batches.nextOffset());
+        }
+    }
+
+    private void copy(SourceAnswer.Records answer, long nowMs, List<CopyEffect> effects) {
+        SourceBatches batches = new SourceBatches(answer, nextOffset);
+        lag.sourceEndsAt(answer.lastStableOffset(), committedOffset, nowMs);
+        if (batches.nextOffset() > nextOffset) {
+            ChunkBuilder chunk = new ChunkBuilder(nextOffset);
+            batches.visible().forEach(chunk::add);
+            chunk.fillTo(batches.nextOffset());
+            append(chunk, batches.lastEpoch(), effects);
+            lag.copied(batches.visible());
+        } else if (batches.fault().isPresent()) {
+            doubt(batches.fault().get(), nowMs, effects);
+            return;
+        } else {
+            trouble = "";
+        }
+        doubtSinceMs = NEVER;
+        // A compacted topic that kept deleted records could keep a key whose tombstone it never got.
+        if (!opened.keepsRecords() || opened.isCompacted()) {
+            wantedStartOffset = Math.max(wantedStartOffset, answer.logStartOffset());
+        }
+        followLogStart(effects);
+    }
+
+    /** The source's log starts after the copy's end. That is a loss, unless nothing was copied yet. */
+    private void skipTo(long sourceStart, List<CopyEffect> effects) {
+        if (nextOffset == 0) {
+            wantedStartOffset = sourceStart;
+        } else {
+            effects.add(new CopyEffect.ReportGap(new TopicLink.Gap(nextOffset, sourceStart)));
+        }
+        ChunkBuilder chunk = new ChunkBuilder(nextOffset);
+        chunk.fillTo(sourceStart);
+        append(chunk, -1, effects);
+    }
+
+    private void append(ChunkBuilder chunk, int sourceEpoch, List<CopyEffect> effects) {
+        effects.add(new CopyEffect.Append(chunk.takeBatches()));
+        appendCount++;
+        nextOffset = chunk.nextOffset();
+        lastEpoch = sourceEpoch;
+    }
+
+    private void followLogStart(List<CopyEffect> effects) {
+        long start = Math.min(wantedStartOffset, committedOffset);
+        if (start > advancedStartOffset) {
+            advancedStartOffset = start;
+            effects.add(new CopyEffect.AdvanceLogStart(start));
+        }
+    }
+
+    private void doubt(String finding, long nowMs, List<CopyEffect> effects) {
+        doubtSinceMs = Math.min(doubtSinceMs, nowMs);
+        if (nowMs - doubtSinceMs >= DOUBT_MS) {
+            fail(finding, effects);
+        } else {
+            interrupt(finding, nowMs);
+        }
+    }
+
+    private void interrupt(String reason, long nowMs) {
+        if (isActive()) {
+            phase = Phase.OPENING;
+            trouble = reason;
+            retryAtMs = nowMs + RETRY_MS;
+        }
+    }
+
+    private void fail(String reason, List<CopyEffect> effects) {
+        if (isActive()) {
+            phase = Phase.FAILED;
+            trouble = reason;
+            effects.add(new CopyEffect.ReportFailure(reason));
+        }
+    }
+
+    public boolean isActive() {
+        return phase != Phase.STOPPED && phase != Phase.FAILED;
+    }
+
+    public Phase phase() {
+        return phase;
+    }
+
+    public boolean isAppending() {
+        return appendCount > 0;
+    }
+
+    /** Why the copy waits or has failed; empty once it makes progress again. */
+    public String trouble() {
+        return trouble;
+    }
+
+    public CopyLag lag() {
+        return lag;
+    }
+}

@@ -1,0 +1,29 @@
+package io.lograft.broker.mirror;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** What a source answers to a read of one partition. */
+public sealed interface SourceAnswer {
+
+    /**
+     * Records below the last stable offset.
+     *
+     * @param bytes in any of Kafka's formats. The first batch may begin before the offset, and the last may be cut off
+     * @param logStartOffset -1 if the source does not tell it
+     */
+    record Records(ByteBuffer bytes, List<Aborted> aborted, long logStartOffset, long lastStableOffset)
+            implements SourceAnswer {}
+
+    /** A transaction whose batches are among the records. */
+    record Aborted(long producerId, long firstOffset) {}
+
+    /** The offset is below the log start, or above the log end. */
+    record OutOfRange(long logStartOffset) implements SourceAnswer {}
+
+    /** The epoch of the last batch that was read ends at this offset, which is before the one asked for. */
+    record Diverged(long endOffset) implements SourceAnswer {}
+
+    /** Trouble that may pass, such as a change of leader. */
+    record Unavailable(String reason) implements SourceAnswer {}
+}

@@ -1,0 +1,95 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.access.AccessRule;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+/**
+ * The cluster that a mirror copies. For one thread, on which the futures complete during {@link #poll}. Every future
+ * completes in limited time, or fails with a {@link MirrorException}. Brokers are known by the last {@link #view}.
+ */
+public interface SourceCluster extends AutoCloseable {
+
+    /** An end of a partition's log. */
+    enum Edge {
+        LOG_START,
+        LAST_STABLE_OFFSET,
+        HIGH_WATERMARK
+    }
+
+    /**
+     * A read of committed records from one partition.
+     *
+     * @param leaderEpoch the epoch of the source's leader in the view; -1 if it has none
+     * @param lastEpoch the source's epoch of the batch before the offset; -1 if it is not known
+     */
+    record Read(TopicPartition partition, TopicId topicId, int leaderEpoch, long offset, int lastEpoch) {}
+
+    /**
+     * A topic's settings.
+     *
+     * @param defaults the keys that neither the topic nor its brokers set
+     * @param refusal why the source does not show them; empty if it does
+     */
+    record Settings(Map<String, String> values, Set<String> defaults, String refusal) {}
+
+    /** A committed offset. */
+    record Position(long offset, String metadata) {}
+
+    /** A group, with its committed offsets. */
+    record GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets) {}
+
+    /** The ACLs, and those that have no form here as text. */
+    record Acls(List<AccessRule> rules, List<String> foreign) {}
+
+    /** With all topics. */
+    CompletableFuture<SourceView> view();
+
+    /** With these topics only. */
+    CompletableFuture<SourceView> view(Collection<String> topics);
+
+    /** Has an answer for each read, and never fails. The first batch is returned even if it is larger than asked. */
+    CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(int broker, List<Read> reads, int waitMs, int bytesMax);
+
+    CompletableFuture<Map<TopicPartition, Long>> offsets(int broker, Collection<TopicPartition> partitions, Edge edge);
+
+    CompletableFuture<Map<String, Settings>> settings(int broker, Collection<String> topics);
+
+    /** Sets a setting of a topic, or removes it if the value is empty. */
+    CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value);
+
+    /** The selected groups that this broker coordinates. */
+    CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected);
+
+    CompletableFuture<Acls> acls(int broker);
+
+    /** Sends and receives, for this long at most. */
+    void poll(long waitMs);
+
+    /** Ends a {@link #poll} early. Any thread. */
+    void wakeUp();
+
+    /** Polls until the future is complete. */
+    default <T> T await(CompletableFuture<T> future) {
+        while (!future.isDone()) {
+            poll(100);
+        }
+        try {
+            return future.join();
+        } catch (CompletionException failed) {
+            throw MirrorException.of(failed);
+        }
+    }
+
+    /** Fails what is still open. */
+    @Override
+    void close();
+}

@@ -1,0 +1,78 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What a mirror does about one topic of its source. Pure. */
+public sealed interface TopicPlan {
+
+    /** Creates it here. */
+    record Create(TopicLink.Origin origin, CopiedSettings settings) implements TopicPlan {}
+
+    /** It is mirrored already; the change is empty if its settings are the source's. */
+    record Follow(boolean lacksPartitions, Optional<MetadataCommand.AlterTopic> change, CopiedSettings settings)
+            implements TopicPlan {}
+
+    /** It was mirrored from here, and then written at the source. Both sides share the records below these offsets. */
+    record Reverse(TopicId topic, TopicLink.Origin origin, List<Long> keptOffsets) implements TopicPlan {}
+
+    /** It is a copy of a topic of this cluster. */
+    record Circle() implements TopicPlan {}
+
+    /** It was promoted or failed over, and belongs to this cluster now. */
+    record Ended() implements TopicPlan {}
+
+    record Skip(String reason) implements TopicPlan {}
+
+    /**
+     * A topic as the source shows it.
+     *
+     * @param link present if the source is a Lograft that mirrors the topic, or did
+     */
+    record Offer(SourceView.Topic topic, SourceCluster.Settings settings, Optional<TopicLink> link) {}
+
+    static TopicPlan of(ClusterImage image, Mirror mirror, SourceView view, Offer offer) {
+        String name = offer.topic().name();
+        Optional<TopicImage> present = image.topic(name);
+        Optional<TopicLink> own = present.flatMap(topic -> image.mirrors().link(topic.id()))
+                .filter(link -> link.mirror().equals(mirror.name()));
+        if (own.isPresent() && !own.get().isReadOnly()) {
+            return new Ended();
+        }
+        if (!offer.settings().refusal().isEmpty()) {
+            return new Skip("its settings cannot be read: " + offer.settings().refusal());
+        }
+        CopiedSettings settings = CopiedSettings.of(offer.settings());
+        if (own.isPresent()) {
+            return view.replacement(mirror, own.get(), name)
+                    .<TopicPlan>map(Skip::new)
+                    .orElseGet(() -> new Follow(
+                            present.get().partitions().size() < offer.topic().leaders().size(),
+                            settings.changeOf(present.get(), mirror),
+                            settings));
+        }
+        List<String> clusters = new ArrayList<>(offer.link()
+                .filter(TopicLink::isReadOnly)
+                .map(link -> link.origin().clusterIds())
+                .orElse(List.of()));
+        if (clusters.contains(image.clusterId())) {
+            return new Circle();
+        }
+        clusters.add(view.clusterId());
+        TopicLink.Origin origin = new TopicLink.Origin(offer.topic().id(), clusters);
+        if (present.isEmpty()) {
+            return new Create(origin, settings);
+        }
+        return offer.link()
+                .filter(link -> !link.isReadOnly() && link.origin().topicId().equals(present.get().id()))
+                .<TopicPlan>map(link -> new Reverse(present.get().id(), origin, link.endOffsets()))
+                .orElseGet(() -> new Skip("a topic of this name exists here; delete it, and the mirror creates it"));
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * The decisions of a mirror, which copies another cluster's topics with their offsets. Pure.
+ *
+ * <p>{@link io.lograft.broker.mirror.PartitionCopy} decides what one partition fetches and appends, and when it must
+ * stop. {@link io.lograft.broker.mirror.TopicPlan} decides which topics are created or changed, and {@link
+ * io.lograft.broker.mirror.GroupOffsetPolicy} which offsets are committed. {@link
+ * io.lograft.broker.mirror.SourceCluster} is the port to the source. Package {@code mirror.runtime} is the shell.
+ */
+package io.lograft.broker.mirror;

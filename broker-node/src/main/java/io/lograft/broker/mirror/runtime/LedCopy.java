@@ -1,0 +1,176 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.mirror.CopyEffect;
+import io.lograft.broker.mirror.CopyEvent;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.PartitionCopy;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.service.OffsetAppends;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
+import io.lograft.record.RecordBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+
+/** Carries out the effects of one {@link PartitionCopy}. Owned by: the mirror's fetcher. */
+final class LedCopy {
+    private static final Logger LOG = LoggerFactory.getLogger(LedCopy.class);
+
+    /** One leadership of one partition. */
+    record Key(PartitionId id, TopicPartition name, int leaderEpoch) {}
+
+    private final MirrorContext context;
+    private final Key key;
+    private final Executor fetcher;
+    private final PartitionCopy core;
+    private long appendingBytes;
+    private boolean isRetired;
+
+    /** The source's leader that the copy was last checked against. */
+    private SourceView.Leader leader = SourceView.Leader.NONE;
+
+    LedCopy(MirrorContext context, Key key, Executor fetcher) {
+        this.context = context;
+        this.key = key;
+        this.fetcher = fetcher;
+        this.core = new PartitionCopy(context.clock().nowMs());
+    }
+
+    Key key() {
+        return key;
+    }
+
+    PartitionCopy core() {
+        return core;
+    }
+
+    long appendingBytes() {
+        return appendingBytes;
+    }
+
+    SourceView.Leader leader() {
+        return leader;
+    }
+
+    /** A new leader of the source may lack records, so the tail is compared again. */
+    void routeTo(SourceView.Leader next) {
+        if (!next.equals(leader) && !leader.equals(SourceView.Leader.NONE)) {
+            on(new CopyEvent.Interrupted("the source has a new leader"));
+        }
+        leader = next;
+    }
+
+    void unroute(String reason) {
+        leader = SourceView.Leader.NONE;
+        on(new CopyEvent.Interrupted(reason));
+    }
+
+    /** This leadership is over. */
+    void retire() {
+        isRetired = true;
+        on(new CopyEvent.Wanted(false));
+    }
+
+    /** Gives the core its tail if it asks for it, and the log has settled. */
+    void openIfDue(Mirror mirror) {
+        if (!core.needsOwnTail(context.clock().nowMs())) {
+            return;
+        }
+        try {
+            log().filter(OwnLog::isAllCommitted)
+                    .ifPresent(log -> on(new CopyEvent.Opened(log.tail(), log.isCompacted(), mirror.keepsRecords())));
+        } catch (MirrorException unreadable) {
+            on(new CopyEvent.Interrupted(unreadable.getMessage()));
+        }
+    }
+
+    void on(CopyEvent event) {
+        List<CopyEffect> effects = new ArrayList<>();
+        core.on(event, context.clock().nowMs(), effects);
+        for (CopyEffect effect : effects) {
+            switch (effect) {
+                case CopyEffect.Append(List<RecordBatch> batches) -> append(batches);
+                case CopyEffect.AdvanceLogStart(long offset) -> log().ifPresent(log -> log.advanceStart(offset));
+                case CopyEffect.ReportGap(TopicLink.Gap gap) -> {
+                    LOG.warn("{}: {}", key.name(), gap);
+                    report(new MirrorChange.Skip(key.id(), gap));
+                }
+                case CopyEffect.ReportFailure(String reason) -> {
+                    LOG.error("{} is not mirrored any further: {}", key.name(), reason);
+                    report(new MirrorChange.Fail(key.id(), reason));
+                }
+            }
+        }
+    }
+
+    private void append(List<RecordBatch> batches) {
+        long bytes = batches.stream().mapToLong(RecordBatch::sizeBytes).sum();
+        appendingBytes += bytes;
+        Consumer<CopyEvent> done = event -> fetcher.execute(() -> {
+            appendingBytes -= bytes;
+            on(event);
+        });
+        log().ifPresentOrElse(
+                        log -> log.append(batches, key.leaderEpoch(), outcome -> done.accept(eventOf(outcome))),
+                        () -> done.accept(new CopyEvent.AppendRefused("this broker no longer leads the partition")));
+    }
+
+    private static CopyEvent eventOf(OffsetAppends.Outcome outcome) {
+        return switch (outcome) {
+            case OffsetAppends.Appended(long nextOffset) -> new CopyEvent.Appended(nextOffset);
+            case OffsetAppends.Stopped(ProduceOutcome.Refused refusal) ->
+                new CopyEvent.AppendRefused(refusal.code() + " here: " + refusal.message());
+        };
+    }
+
+    /** Repeats the report until the controller has it. From then on the metadata decide whether a failed copy runs. */
+    private void report(MirrorChange finding) {
+        var unused = context.controller().submit(new MetadataCommand.AlterMirror(finding)).thenAcceptAsync(
+                reply -> {
+                    if (reply.error().isRetriable() && !isRetired && isMirrored()) {
+                        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, fetcher).execute(() -> report(finding));
+                    } else if (core.phase() == PartitionCopy.Phase.FAILED && finding instanceof MirrorChange.Fail) {
+                        on(new CopyEvent.Wanted(false));
+                    }
+                },
+                fetcher);
+    }
+
+    private boolean isMirrored() {
+        return context.image().mirrors().readOnlyLink(key.id().topic()).isPresent();
+    }
+
+    private Optional<OwnLog> log() {
+        return OwnLog.of(context.partitions(), key.id()).filter(log -> log.view().leaderEpoch() == key.leaderEpoch());
+    }
+
+    CopyStatus status() {
+        Optional<OwnLog> log = log();
+        boolean isSettled = !core.isAppending() && log.filter(OwnLog::isAllCommitted).isPresent();
+        String state = switch (core.phase()) {
+            case STOPPED -> isSettled ? CopyStates.STOPPED : CopyStates.WAITING;
+            case OPENING -> CopyStates.WAITING;
+            case CHECKING, COPYING -> core.trouble().isEmpty() ? CopyStates.MIRRORING : CopyStates.WAITING;
+            case FAILED -> CopyStates.FAILED;
+        };
+        return CopyStates.status(key.name(), state)
+                .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
+                .setSourceEndOffset(core.lag().sourceEndOffset())
+                .setLagMs(core.lag().millis(context.clock().nowMs(), context.clock().wallMs()))
+                .setNote(core.trouble())
+                .build();
+    }
+}

@@ -1,0 +1,187 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Resource;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.NameFilter;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.mirror.TopicPlan;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.MirrorRules;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.CreateMirrorRequest;
+import io.lograft.proto.v1.CreateMirrorResponse;
+import io.lograft.proto.v1.MirrorOptions;
+import io.lograft.proto.v1.PlannedTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Checks a request for a new mirror against its source, and creates it. For one request, whose thread it blocks. */
+final class MirrorCreation {
+    private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[\\w.-]{1,253}):([1-9][0-9]{0,4})");
+    private static final int ADDRESSES_MAX = 20;
+    private static final int PORT_MAX = 65_535;
+    private static final int ACLS_PER_COMMAND = 500;
+
+    private final MirrorContext context;
+    private final CreateMirrorRequest request;
+    private final Function<List<AccessRule>, CommandReply> addAcls;
+    private final CreateMirrorResponse.Builder response = CreateMirrorResponse.newBuilder();
+
+    /** {@code addAcls} adds ACLs in the caller's name. */
+    MirrorCreation(MirrorContext context, CreateMirrorRequest request, Function<List<AccessRule>, CommandReply> addAcls) {
+        this.context = context;
+        this.request = request;
+        this.addAcls = addAcls;
+    }
+
+    CreateMirrorResponse run() {
+        checkOptions(request.getOptions());
+        Mirror unchecked = mirror(context.image().mirrors().named(request.getName()).map(known -> known.source().clusterId()).orElse(""));
+        NameFilter filter = new NameFilter(unchecked.selection());
+        check(unchecked);
+        try (SourceCluster source = context.sources().apply(unchecked.source())) {
+            SourceView view = source.await(source.view());
+            Mirror mirror = mirror(view.clusterId());
+            check(mirror);
+            TopicSync topics = new TopicSync(context, mirror, source, view);
+            checkCircle(topics);
+            filter.idlePatterns(view.topics().keySet())
+                    .forEach(pattern -> response.addNotes("the regular expression '" + pattern + "' matches no topic of the source yet"));
+            listGroups(mirror, source, view, topics.plans().keySet());
+            List<AccessRule> acls = request.getAcls() ? copied(source.await(source.acls(view.anyBroker()))) : List.of();
+            Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, acls);
+            topics.plans().forEach((name, plan) -> response.addTopics(planned(name, plan, refusals.get(name)).setPartitionCount(topics.partitionCount(name))));
+            return response.setAclCount(acls.size()).build();
+        }
+    }
+
+    /** The address is not repeated in the refusal, because a wrong one may hold a password. */
+    private static void checkOptions(MirrorOptions options) {
+        List<String> addresses = List.of(options.getSource().split(",", -1));
+        boolean areValid = addresses.stream()
+                .map(ADDRESS::matcher)
+                .allMatch(address -> address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX);
+        if (!areValid || addresses.size() > ADDRESSES_MAX) {
+            throw new MirrorException(ErrorCode.INVALID_REQUEST, "the source must be HOST:PORT, or up to " + ADDRESSES_MAX + " of them with commas between");
+        }
+        if (options.getThrottleBytesPerSecond() < 0) {
+            throw new MirrorException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
+        }
+    }
+
+    private Mirror mirror(String clusterId) {
+        MirrorOptions options = request.getOptions();
+        return new Mirror(
+                request.getName(),
+                new Mirror.Source(options.getSource(), options.getConfigFile(), clusterId),
+                new Mirror.Selection(options.getTopicsList(), options.getExcludedTopicsList(), options.getGroupsList()),
+                options.getThrottleBytesPerSecond(),
+                options.getKeep(),
+                Mirror.State.RUNNING);
+    }
+
+    private void check(Mirror mirror) {
+        MirrorRules.check(context.image(), mirror).ifPresent(refusal -> {
+            throw MirrorException.of(refusal);
+        });
+    }
+
+    private static void checkCircle(TopicSync topics) {
+        List<String> copies = topics.plans().keySet().stream()
+                .filter(name -> topics.plans().get(name) instanceof TopicPlan.Circle)
+                .toList();
+        if (!copies.isEmpty()) {
+            throw new MirrorException(
+                    ErrorCode.INVALID_REQUEST,
+                    "mirrors must not form a circle, and the source copies these topics from this cluster: "
+                            + Amount.some(copies) + ". Promote them there, or leave them out with --exclude");
+        }
+    }
+
+    private void listGroups(Mirror mirror, SourceCluster source, SourceView view, Set<String> topics) {
+        try {
+            new OffsetSync(context, mirror).read(source, view).forEach((name, group) -> {
+                if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
+                    response.addGroups(name);
+                }
+            });
+        } catch (MirrorException unknown) {
+            response.addNotes("the groups cannot be listed now: " + unknown.getMessage());
+        }
+    }
+
+    /** ACLs on the cluster stay behind, because they would make the source's brokers and operators administrators here. */
+    private List<AccessRule> copied(SourceCluster.Acls acls) {
+        List<AccessRule> copied = new ArrayList<>();
+        List<String> left = new ArrayList<>(acls.foreign());
+        for (AccessRule rule : acls.rules()) {
+            if (rule.resource().type() == Resource.Type.CLUSTER) {
+                left.add(rule.toString());
+            } else {
+                copied.add(rule);
+            }
+        }
+        if (!left.isEmpty()) {
+            response.addNotes("ACLs are copied only for topics, groups and transactional ids, and not these: " + Amount.some(left));
+        }
+        SortedSet<String> users = copied.stream().map(AccessRule::principal).collect(Collectors.toCollection(TreeSet::new));
+        users.removeIf(principal -> !principal.startsWith("User:") || principal.equals("User:*"));
+        if (!users.isEmpty()) {
+            response.addNotes("passwords cannot be copied. These users need a password or a certificate here: " + String.join(", ", users));
+        }
+        return copied;
+    }
+
+    /** The ACLs come first, so that no topic is here without the ACLs that deny reading it. */
+    private Map<String, String> create(Mirror mirror, TopicSync topics, List<AccessRule> acls) {
+        List<MirrorChange> takeOvers = new ArrayList<>();
+        topics.plans().forEach((name, plan) -> {
+            if (request.getReverse() && plan instanceof TopicPlan.Reverse reverse) {
+                checkReadOnly(name);
+                takeOvers.add(new MirrorChange.LinkExisting(TopicLink.of(reverse.topic(), mirror.name(), reverse.origin())));
+            }
+        });
+        for (int from = 0; from < acls.size(); from += ACLS_PER_COMMAND) {
+            CommandReply reply = addAcls.apply(acls.subList(from, Math.min(acls.size(), from + ACLS_PER_COMMAND)));
+            if (!reply.isOk()) {
+                throw MirrorException.of(reply);
+            }
+        }
+        context.change(new MirrorChange.Define(mirror));
+        context.changeAll(takeOvers);
+        return topics.apply();
+    }
+
+    private void checkReadOnly(String topic) {
+        if (!context.image().topic(topic).flatMap(found -> SettingTable.READ_ONLY.ofTopic(found.configs())).orElse(false)) {
+            throw new MirrorException(ErrorCode.UNSAFE_CHANGE, "topic " + topic + " needs read.only=true before a mirror takes it over");
+        }
+    }
+
+    /** {@code refusal} is null if there was none. */
+    private PlannedTopic.Builder planned(String name, TopicPlan plan, String refusal) {
+        PlannedTopic.Builder topic = PlannedTopic.newBuilder().setName(name).setNote(Objects.requireNonNullElse(refusal, TopicSync.note(plan)));
+        return switch (plan) {
+            case TopicPlan.Create create when refusal == null -> topic.setAction("create");
+            case TopicPlan.Follow follow -> topic.setAction("mirrored");
+            case TopicPlan.Reverse reverse when request.getReverse() ->
+                topic.setAction("reverse").addAllKeptOffsets(reverse.keptOffsets()).clearNote();
+            default -> topic.setAction("skip");
+        };
+    }
+}

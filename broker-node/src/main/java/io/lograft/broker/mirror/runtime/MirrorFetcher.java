@@ -1,0 +1,337 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.log.compact.Throttle;
+import io.lograft.broker.mirror.CopyEvent;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the partitions of one mirror that this broker leads, with one fetch at a time to each broker of the source.
+ * Owned by: its own thread, but for the methods that say "any thread".
+ */
+final class MirrorFetcher implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
+    private static final int FETCH_BYTES = 4 << 20;
+    private static final int FETCH_BYTES_MIN = 16 << 10;
+
+    /** No fetch is sent while appends of more bytes than this wait for their commit. */
+    private static final long APPENDING_BYTES_MAX = 32 << 20;
+
+    private static final int WAIT_MS = 500;
+
+    /** A fetch that leaves a partition out waits less, because that partition's next fetch comes after it. */
+    private static final int SHORT_WAIT_MS = 20;
+
+    private static final long TURN_MS = 100;
+    private static final long VIEW_RETRY_MS = 500;
+    private static final long FILE_RETRY_MS = 5_000;
+    private static final long RECONNECT_MS = 60_000;
+
+    private final MirrorContext context;
+    private final Mirror mirror;
+    private final Throttle throttle;
+    private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
+    private final Semaphore mail = new Semaphore(0);
+    private final Set<Integer> busyBrokers = new HashSet<>();
+    private final Random turns = new Random(0);
+    private Map<LedCopy.Key, LedCopy> copies = new LinkedHashMap<>();
+
+    /** The copies that the metadata want to run, and the image that says so. */
+    private List<LedCopy> wanted = List.of();
+
+    private ClusterImage image = ClusterImage.empty();
+
+    /** Null while there is no connection. */
+    private volatile SourceCluster source;
+
+    private boolean isViewAwaited;
+    private boolean isViewStale = true;
+    private long viewAtMs;
+    private long connectedAtMs;
+    private long heldUntilMs;
+    private long reportAtMs;
+    private String trouble = "";
+    private volatile ReportCopiesResponse report = ReportCopiesResponse.getDefaultInstance();
+    private volatile boolean isClosed;
+
+    MirrorFetcher(MirrorContext context, Mirror mirror) {
+        this.context = context;
+        this.mirror = mirror;
+        long rate = mirror.throttleBytesPerSecond();
+        throttle = new Throttle(rate > 0 ? rate : Double.MAX_VALUE);
+        viewAtMs = nowMs();
+        heldUntilMs = viewAtMs;
+        reportAtMs = viewAtMs;
+    }
+
+    /** The state of a moment ago. Any thread. */
+    ReportCopiesResponse report() {
+        return report;
+    }
+
+    /** Any thread. */
+    void close() {
+        isClosed = true;
+        post(() -> {});
+    }
+
+    private void post(Runnable task) {
+        mailbox.add(task);
+        mail.release();
+        SourceCluster connected = source;
+        if (connected != null) {
+            connected.wakeUp();
+        }
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!isClosed) {
+                turn();
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } finally {
+            copies.values().forEach(LedCopy::retire);
+            disconnect();
+        }
+    }
+
+    private void turn() throws InterruptedException {
+        mail.drainPermits();
+        for (Runnable task = mailbox.poll(); task != null; task = mailbox.poll()) {
+            task.run();
+        }
+        followImage();
+        if (wanted.isEmpty()) {
+            disconnect();
+        } else {
+            refreshView();
+            wanted.forEach(copy -> copy.openIfDue(mirror));
+            fetch();
+        }
+        publish();
+        long waitMs = heldUntilMs > nowMs() ? Math.min(TURN_MS, heldUntilMs - nowMs()) : TURN_MS;
+        if (source == null) {
+            var unused = mail.tryAcquire(waitMs, TimeUnit.MILLISECONDS);
+        } else {
+            source.poll(mailbox.isEmpty() ? Math.max(0, waitMs) : 0);
+        }
+    }
+
+    private void followImage() {
+        ClusterImage now = context.image();
+        if (now.index() != image.index()) {
+            image = now;
+            reconcile();
+        }
+        // A copy that has reported its failure is stopped, and a resume may have come since.
+        wanted.forEach(copy -> copy.on(new CopyEvent.Wanted(true)));
+    }
+
+    private void reconcile() {
+        boolean isRunning = image.mirrors().named(mirror.name()).equals(Optional.of(mirror.in(Mirror.State.RUNNING)));
+        Map<LedCopy.Key, LedCopy> former = copies;
+        copies = new LinkedHashMap<>();
+        wanted = new ArrayList<>();
+        for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
+            for (LedCopy.Key key : link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
+                LedCopy copy = Objects.requireNonNullElseGet(former.remove(key), () -> new LedCopy(context, key, this::post));
+                copies.put(key, copy);
+                boolean hasFailed = link.findings().failures().containsKey(key.id().partition());
+                if (isRunning && link.state() == TopicLink.State.MIRRORING && !hasFailed) {
+                    wanted.add(copy);
+                    isViewStale |= !copy.core().isActive();
+                } else {
+                    copy.on(new CopyEvent.Wanted(false));
+                    copy.unroute("");
+                }
+            }
+        }
+        former.values().forEach(LedCopy::retire);
+    }
+
+    private List<LedCopy.Key> led(TopicImage topic) {
+        return topic.partitions().stream()
+                .filter(partition -> partition.leader() == context.state().self().value())
+                .map(partition -> new LedCopy.Key(
+                        new PartitionId(topic.id(), partition.partition()),
+                        new TopicPartition(topic.name(), partition.partition()),
+                        partition.leaderEpoch()))
+                .toList();
+    }
+
+    private void refreshView() {
+        if (!isViewStale || isViewAwaited || nowMs() < viewAtMs) {
+            return;
+        }
+        // The file is read again, in case it has a new password or certificate.
+        if (source != null && !trouble.isEmpty() && nowMs() - connectedAtMs > RECONNECT_MS) {
+            disconnect();
+        }
+        try {
+            if (source == null) {
+                source = context.sources().apply(mirror.source());
+                connectedAtMs = nowMs();
+            }
+        } catch (MirrorException unusable) {
+            lostSource("broker " + context.state().self() + ": " + unusable.getMessage());
+            viewAtMs = nowMs() + FILE_RETRY_MS;
+            return;
+        }
+        isViewStale = false;
+        isViewAwaited = true;
+        List<LedCopy> asked = wanted;
+        Set<String> topics = asked.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
+        var unused = source.view(topics).whenComplete((view, failure) -> mailbox.add(() -> {
+            isViewAwaited = false;
+            viewAtMs = nowMs() + VIEW_RETRY_MS;
+            if (failure == null) {
+                route(asked, view);
+            } else {
+                lostSource(MirrorException.of(failure).getMessage());
+            }
+        }));
+    }
+
+    private void route(List<LedCopy> asked, SourceView view) {
+        if (!trouble.isEmpty()) {
+            LOG.info("mirror {} reaches its source again", mirror.name());
+            trouble = "";
+        }
+        for (LedCopy copy : asked) {
+            TopicPartition name = copy.key().name();
+            Optional<String> replacement = image.mirrors()
+                    .link(copy.key().id().topic())
+                    .flatMap(link -> view.replacement(mirror, link, name.topic()));
+            Optional<SourceView.Leader> leader = view.leader(name);
+            if (replacement.isPresent()) {
+                copy.on(new CopyEvent.Replaced(replacement.get()));
+            } else if (leader.isPresent()) {
+                copy.routeTo(leader.get());
+            } else {
+                copy.unroute(view.absence(name));
+                isViewStale = true;
+            }
+        }
+    }
+
+    private void lostSource(String reason) {
+        if (trouble.isEmpty() && !wanted.isEmpty()) {
+            LOG.warn("mirror {} waits: {}", mirror.name(), reason);
+        }
+        trouble = reason;
+        isViewStale = true;
+        wanted.forEach(copy -> copy.unroute(reason));
+    }
+
+    private void fetch() {
+        if (source == null
+                || nowMs() < heldUntilMs
+                || wanted.stream().mapToLong(LedCopy::appendingBytes).sum() > APPENDING_BYTES_MAX) {
+            return;
+        }
+        Map<Integer, List<LedCopy>> byBroker = new HashMap<>();
+        for (LedCopy copy : wanted) {
+            int broker = copy.leader().broker();
+            if (broker >= 0 && !busyBrokers.contains(broker) && copy.core().isActive()) {
+                byBroker.computeIfAbsent(broker, first -> new ArrayList<>()).add(copy);
+            }
+        }
+        byBroker.forEach(this::fetch);
+    }
+
+    private void fetch(int broker, List<LedCopy> led) {
+        // A source fills its answer in the order of the request, so each partition must come first at times.
+        Collections.rotate(led, turns.nextInt(led.size()));
+        List<LedCopy> asking = new ArrayList<>();
+        List<SourceCluster.Read> reads = new ArrayList<>();
+        for (LedCopy copy : led) {
+            copy.core().nextRead().ifPresent(place -> {
+                TopicId sourceId = image.mirrors().link(copy.key().id().topic()).orElseThrow().origin().topicId();
+                reads.add(new SourceCluster.Read(copy.key().name(), sourceId, copy.leader().epoch(), place.offset(), place.lastEpoch()));
+                asking.add(copy);
+                copy.on(new CopyEvent.ReadSent());
+            });
+        }
+        if (reads.isEmpty()) {
+            return;
+        }
+        long rate = mirror.throttleBytesPerSecond();
+        int bytesMax = rate > 0 ? Math.clamp(rate / 4, FETCH_BYTES_MIN, FETCH_BYTES) : FETCH_BYTES;
+        busyBrokers.add(broker);
+        var unused = source.fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)
+                .thenAccept(answers -> mailbox.add(() -> {
+                    busyBrokers.remove(broker);
+                    asking.forEach(copy -> answered(copy, answers.get(copy.key().name())));
+                }));
+    }
+
+    private void answered(LedCopy copy, SourceAnswer answer) {
+        copy.on(new CopyEvent.Answered(answer));
+        if (answer instanceof SourceAnswer.Records records) {
+            if (mirror.throttleBytesPerSecond() > 0) {
+                long pauseNs = throttle.moved(records.bytes().remaining(), TimeUnit.MILLISECONDS.toNanos(nowMs()));
+                heldUntilMs = nowMs() + TimeUnit.NANOSECONDS.toMillis(pauseNs);
+            }
+            return;
+        }
+        isViewStale = true;
+        if (answer instanceof SourceAnswer.Unavailable(String reason)) {
+            // Another cluster may answer at this address next, so nothing is read before a new view.
+            copy.unroute(reason);
+        }
+    }
+
+    private void publish() {
+        if (nowMs() >= reportAtMs || report.getMetadataIndex() != image.index()) {
+            reportAtMs = nowMs() + 2 * TURN_MS;
+            report = ReportCopiesResponse.newBuilder()
+                    .setMetadataIndex(image.index())
+                    .addAllPartitions(copies.values().stream().map(LedCopy::status).toList())
+                    .build();
+        }
+    }
+
+    private void disconnect() {
+        SourceCluster connected = source;
+        source = null;
+        if (connected != null) {
+            connected.close();
+            isViewStale = true;
+        }
+    }
+
+    private long nowMs() {
+        return context.clock().nowMs();
+    }
+}

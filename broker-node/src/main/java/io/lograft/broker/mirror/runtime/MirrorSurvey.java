@@ -1,0 +1,92 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.CopyStatus;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.ReportCopiesRequest;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.UpkeepStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What all brokers know of a mirror at one time.
+ *
+ * @param partitions all partitions of its topics, in the order of their names
+ * @param isCurrent true if every live broker has answered, from metadata at least as new as this broker's
+ */
+record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean isCurrent) {
+    private static final long ANSWER_MS = 2_000;
+
+    /** Asks the live brokers, and blocks for that. */
+    static MirrorSurvey of(MirrorContext context, String mirror) {
+        ClusterImage image = context.image();
+        ReportCopiesRequest request = ReportCopiesRequest.newBuilder().setName(mirror).build();
+        Map<Integer, Map<TopicPartition, CopyStatus>> byBroker = new HashMap<>();
+        UpkeepStatus.Builder upkeep = UpkeepStatus.newBuilder();
+        boolean isCurrent = true;
+        for (BrokerImage broker : image.replicaBrokers().stream().filter(each -> !each.fenced()).toList()) {
+            try {
+                ReportCopiesResponse report = context.call(broker.id(), channel -> MirrorServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
+                        .reportCopies(request));
+                byBroker.put(
+                        broker.id().value(),
+                        report.getPartitionsList().stream().collect(Collectors.toMap(CopyStates::partition, Function.identity())));
+                upkeep.mergeFrom(report.getUpkeep());
+                isCurrent &= report.getMetadataIndex() >= image.index();
+            } catch (MirrorException silent) {
+                upkeep.addNotes("broker " + broker.id() + " does not answer: " + silent.getMessage());
+                isCurrent = false;
+            }
+        }
+        List<CopyStatus> partitions = new ArrayList<>();
+        for (TopicLink link : image.mirrors().linksOf(mirror)) {
+            TopicImage topic = image.topic(link.topic()).orElseThrow();
+            for (PartitionImage partition : topic.partitions()) {
+                TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+                CopyStatus reported = byBroker.getOrDefault(partition.leader(), Map.of()).get(name);
+                // A partition that was added after the end was never mirrored.
+                if (link.isReadOnly() || name.partition() < link.endOffsets().size()) {
+                    partitions.add(status(link, name, Optional.ofNullable(reported)));
+                }
+            }
+        }
+        partitions.sort(Comparator.comparing(CopyStates::partition));
+        return new MirrorSurvey(partitions, upkeep.build(), isCurrent);
+    }
+
+    private static CopyStatus status(TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
+        CopyStatus.Builder status = link.isReadOnly()
+                ? reported.map(CopyStatus::toBuilder)
+                        .orElseGet(() -> CopyStates.status(name, CopyStates.UNKNOWN).setNote("no leader has reported on it"))
+                : CopyStates.status(name, link.state().word()).setEndOffset(link.endOffsets().get(name.partition()));
+        String failure = link.findings().failures().get(name.partition());
+        TopicLink.Gap gap = link.findings().gaps().get(name.partition());
+        if (failure != null) {
+            // A failover waits for the word "stopped", also from a partition that has failed.
+            status.setNote(failure).setState(link.state() == TopicLink.State.MIRRORING ? CopyStates.FAILED : status.getState());
+        } else if (gap != null && status.getNote().isEmpty()) {
+            status.setNote(gap.toString());
+        }
+        return status.build();
+    }
+
+    List<CopyStatus> ofTopics(Set<String> topics) {
+        return partitions.stream().filter(partition -> topics.contains(partition.getTopic())).toList();
+    }
+}

@@ -1,0 +1,83 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.OwnTail;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.OffsetAppends;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchReader;
+import io.lograft.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The replica here of a mirrored partition, while this broker leads it. Any thread; reads may block. */
+record OwnLog(PartitionRuntime replica, ReadView view) {
+    private static final long COMMIT_MS_MAX = 30_000;
+    private static final int READ_BYTES = 1 << 20;
+
+    /** Empty unless the replica has taken up the leadership. */
+    static Optional<OwnLog> of(PartitionRegistry partitions, PartitionId id) {
+        return partitions.find(id).map(replica -> new OwnLog(replica, replica.view())).filter(log -> log.view.isLeader());
+    }
+
+    /** True if the topic is compacted, which its rules for producers tell. */
+    boolean isCompacted() {
+        return replica.produceCheck().rules().areKeysNeeded();
+    }
+
+    boolean isAllCommitted() {
+        return view.highWatermark() == replica.log().logEndOffset();
+    }
+
+    /** Throws {@link MirrorException} if the log cannot be read now. */
+    OwnTail tail() {
+        return OwnTail.find(view.logStartOffset(), view.highWatermark(), offset -> read(offset, 1).getFirst());
+    }
+
+    /** The batches that hold the committed offsets from the first to below the second; throws as {@link #tail}. */
+    List<RecordBatch> batches(long fromOffset, long toOffset) {
+        List<RecordBatch> batches = new ArrayList<>();
+        for (long offset = fromOffset; offset < toOffset; offset = batches.getLast().nextOffset()) {
+            batches.addAll(read(offset, READ_BYTES));
+        }
+        return batches;
+    }
+
+    private List<RecordBatch> read(long offset, int bytesMax) {
+        List<RecordBatch> batches = new ArrayList<>();
+        try {
+            if (replica.read(offset, bytesMax, view.highWatermark()) instanceof LogRead.Batches read) {
+                for (ByteBuffer slice : read.slices()) {
+                    for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
+                        batches.add(reader.batch());
+                    }
+                }
+            }
+        } catch (IOException failed) {
+            replica.readFailed(failed);
+            throw new MirrorException(ErrorCode.STORAGE_ERROR, replica.name() + " cannot be read: " + failed.getMessage());
+        }
+        if (batches.isEmpty()) {
+            throw new MirrorException(ErrorCode.OFFSET_NOT_AVAILABLE, "offset " + offset + " of " + replica.name() + " was just deleted");
+        }
+        return batches;
+    }
+
+    /** The leader epoch fences an append that was decided under an earlier leadership. */
+    void append(List<RecordBatch> batches, int leaderEpoch, Consumer<OffsetAppends.Outcome> reply) {
+        OffsetAppends.appendChecked(replica, batches, new OffsetAppends.Terms(leaderEpoch, COMMIT_MS_MAX), reply);
+    }
+
+    void advanceStart(long offset) {
+        replica.deliver(new ReplicaEvent.RetentionDue(offset));
+    }
+}

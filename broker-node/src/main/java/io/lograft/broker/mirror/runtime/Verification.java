@@ -1,0 +1,109 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.RecordMatch;
+import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.SourceBatches;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Compares the records of a partition with the source's, at the partition's leader and for a few seconds. It leaves out
+ * what either side has deleted, and what is not copied yet. For one request, whose thread it blocks.
+ */
+record Verification(MirrorContext context, VerifyMirrorRequest request) {
+    private static final long WORK_MS = 5_000;
+    private static final long RELAY_MS = 60_000;
+    private static final int FETCH_BYTES = 1 << 20;
+
+    VerifyMirrorResponse run() {
+        Mirror mirror = context.mirror(request.getName());
+        ClusterImage image = context.image();
+        Optional<TopicImage> topic = image.topic(request.getTopic());
+        TopicLink link = topic.flatMap(found -> image.mirrors().link(found.id()))
+                .filter(found -> found.mirror().equals(mirror.name()))
+                .orElseThrow(() -> unknown(ErrorCode.UNKNOWN_TOPIC));
+        PartitionImage partition = topic.get()
+                .partition(request.getPartition())
+                .filter(found -> link.isReadOnly() || found.partition() < link.endOffsets().size())
+                .orElseThrow(() -> unknown(ErrorCode.UNKNOWN_PARTITION));
+        Optional<OwnLog> log = OwnLog.of(context.partitions(), new PartitionId(link.topic(), request.getPartition()));
+        if (log.isPresent()) {
+            try (SourceCluster source = context.sources().apply(mirror.source())) {
+                return compare(mirror, link, log.get(), source);
+            }
+        }
+        if (request.getRelayed() || !partition.hasLeader()) {
+            throw new MirrorException(ErrorCode.LEADER_NOT_AVAILABLE, name() + " has no leader now");
+        }
+        return context.call(new BrokerId(partition.leader()), channel -> MirrorServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(RELAY_MS, TimeUnit.MILLISECONDS)
+                .verifyMirror(request.toBuilder().setRelayed(true).build()));
+    }
+
+    private VerifyMirrorResponse compare(Mirror mirror, TopicLink link, OwnLog log, SourceCluster source) {
+        long copied = Math.min(log.view().highWatermark(), link.isReadOnly() ? Long.MAX_VALUE : link.endOffsets().get(request.getPartition()));
+        VerifyMirrorResponse.Builder found = VerifyMirrorResponse.newBuilder()
+                .setNextOffset(Math.max(request.getFromOffset(), log.view().logStartOffset()))
+                .setEndOffset(request.hasEndOffset() ? Math.min(request.getEndOffset(), copied) : copied);
+        SourceView view = source.await(source.view(List.of(request.getTopic())));
+        Optional<String> replacement = view.replacement(mirror, link, request.getTopic());
+        if (replacement.isPresent()) {
+            return found.setDifference(replacement.get()).build();
+        }
+        SourceView.Leader leader = view.leader(name()).orElseThrow(() -> MirrorException.ofSource(view.absence(name())));
+        long untilMs = context.clock().nowMs() + WORK_MS;
+        while (found.getNextOffset() < found.getEndOffset() && found.getDifference().isEmpty() && context.clock().nowMs() < untilMs) {
+            SourceCluster.Read read = new SourceCluster.Read(name(), link.origin().topicId(), leader.epoch(), found.getNextOffset(), -1);
+            switch (source.await(source.fetch(leader.broker(), List.of(read), 0, FETCH_BYTES)).get(name())) {
+                case SourceAnswer.Records records -> compare(log, new SourceBatches(records, read.offset()), found);
+                case SourceAnswer.OutOfRange(long start) when start > read.offset() -> found.setNextOffset(start);
+                case SourceAnswer.Unavailable(String reason) -> throw MirrorException.ofSource(reason);
+                default -> found.setDifference(endsEarly(found));
+            }
+        }
+        return found.build();
+    }
+
+    private static void compare(OwnLog log, SourceBatches batches, VerifyMirrorResponse.Builder found) {
+        long from = found.getNextOffset();
+        long to = Math.min(batches.nextOffset(), found.getEndOffset());
+        if (to == from) {
+            found.setDifference(batches.fault().orElse(endsEarly(found)));
+            return;
+        }
+        RecordMatch match = RecordMatch.of(log.batches(from, to), batches.visible(), new RecordMatch.Scope(from, to, log.isCompacted()));
+        found.setNextOffset(to)
+                .setEqualRecords(found.getEqualRecords() + match.equalCount())
+                .setUnmatchedRecords(found.getUnmatchedRecords() + match.unmatchedCount())
+                .setDifference(match.difference().orElse(""));
+    }
+
+    private static String endsEarly(VerifyMirrorResponse.Builder found) {
+        return "the source has nothing at offset " + found.getNextOffset() + ", and the copy ends at " + found.getEndOffset();
+    }
+
+    private TopicPartition name() {
+        return new TopicPartition(request.getTopic(), request.getPartition());
+    }
+
+    private MirrorException unknown(ErrorCode code) {
+        return new MirrorException(code, "mirror " + request.getName() + " has no partition " + request.getPartition() + " of topic '" + TopicRules.abbreviate(request.getTopic()) + "'");
+    }
+}

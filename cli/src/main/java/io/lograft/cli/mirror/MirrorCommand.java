@@ -1,0 +1,209 @@
+package io.lograft.cli.mirror;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.MirrorJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.NounCommand;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.MirrorAdmin;
+import io.lograft.client.MirrorDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mirror …}. */
+@Command(
+        name = "mirror",
+        description = "Copy the topics and groups of a running Kafka or Lograft, with their offsets.",
+        subcommands = {
+            CreateMirrorCommand.class,
+            MirrorCommand.ListMirrors.class,
+            MirrorCommand.DescribeMirror.class,
+            MirrorCommand.VerifyMirror.class,
+            MirrorCommand.PauseMirror.class,
+            MirrorCommand.ResumeMirror.class,
+            MirrorCommand.PromoteMirror.class,
+            MirrorCommand.FailOverMirror.class,
+            MirrorCommand.DeleteMirror.class
+        })
+public final class MirrorCommand extends NounCommand {
+
+    /** A verb about one mirror. */
+    abstract static class MirrorVerb extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "The name of the mirror.")
+        String name;
+
+        Result done(String what) {
+            return Result.of(Json.object(what, name), what + " mirror " + name);
+        }
+    }
+
+    /** {@code mirror list}. */
+    @Command(name = "list", description = "List the mirrors with their lag.", footer = {"", "Example:", "  lograft mirror list"})
+    static final class ListMirrors extends ClusterVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            List<MirrorDescription> all = cluster.admin().mirrors().list();
+            Table table = new Table("MIRROR", "SOURCE", "STATE", "TOPICS", "GROUPS", "LAG", "LAG-SECONDS", "FAILED-PARTITIONS");
+            all.forEach(mirror -> table.row(
+                    mirror.name(),
+                    mirror.options().source(),
+                    mirror.state(),
+                    MirrorJson.topicCount(mirror),
+                    mirror.groupCount(),
+                    MirrorTables.number(mirror.lagRecords()),
+                    MirrorTables.seconds(mirror.lag()),
+                    MirrorJson.failedCount(mirror)));
+            return Result.of(all.stream().map(MirrorJson::summary).toList(), table);
+        }
+    }
+
+    /** {@code mirror describe}. */
+    @Command(
+            name = "describe",
+            description = "Show how far each partition of a mirror is behind, in records and seconds.",
+            footer = {"", "Example:", "  lograft mirror describe old"})
+    static final class DescribeMirror extends MirrorVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            MirrorDescription mirror = cluster.admin().mirrors().describe(name);
+            return Result.of(MirrorJson.of(mirror), out -> {
+                out.println("mirror " + name + " from " + mirror.options().source() + ": " + mirror.state());
+                mirror.offsetsAge().ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
+                        + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));
+                out.print(MirrorTables.partitions(mirror.partitions()));
+                MirrorTables.printNotes(out, mirror.notes());
+            });
+        }
+    }
+
+    /** {@code mirror verify}. */
+    @Command(
+            name = "verify",
+            description = {
+                "Compare each copied record with the source's record at the same offset.",
+                "The exit status is 1 if there is a difference. It reads both sides in full, without the throttle."
+            },
+            footer = {"", "Example:", "  lograft mirror verify old"})
+    static final class VerifyMirror extends MirrorVerb {
+        @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic; may be repeated.")
+        private List<String> topics = List.of();
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            MirrorAdmin mirrors = cluster.admin().mirrors();
+            List<TopicPartition> partitions = mirrors.describe(name).partitions().stream()
+                    .map(MirrorDescription.Partition::partition)
+                    .filter(partition -> topics.isEmpty() || topics.contains(partition.topic()))
+                    .toList();
+            for (String topic : topics) {
+                if (partitions.stream().noneMatch(partition -> partition.topic().equals(topic))) {
+                    throw new LograftException(ErrorCode.UNKNOWN_TOPIC, "mirror " + name + " has no topic '" + topic + "'");
+                }
+            }
+            List<MirrorAdmin.Comparison> all = partitions.stream().map(partition -> mirrors.verify(name, partition)).toList();
+            Table table = new Table("TOPIC", "PARTITION", "EQUAL", "ON-ONE-SIDE", "RESULT");
+            all.forEach(one -> table.row(
+                    one.partition().topic(), one.partition().partition(), one.equalRecords(), one.unmatchedRecords(), one.difference().orElse("same")));
+            List<TopicPartition> differing = all.stream().filter(one -> one.difference().isPresent()).map(MirrorAdmin.Comparison::partition).toList();
+            return Result.of(all.stream().map(MirrorJson::of).toList(), table).then(() -> {
+                if (!differing.isEmpty()) {
+                    throw new CliFailure("DIFFERENT", "the source has other records in " + Amount.some(differing));
+                }
+            });
+        }
+    }
+
+    /** {@code mirror pause}. */
+    @Command(name = "pause", description = "Stop copying. The topics stay read-only.", footer = {"", "Example:", "  lograft mirror pause old"})
+    static final class PauseMirror extends MirrorVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.admin().mirrors().pause(name);
+            return done("paused");
+        }
+    }
+
+    /** {@code mirror resume}. */
+    @Command(name = "resume", description = "Continue copying, and check failed partitions again.", footer = {"", "Example:", "  lograft mirror resume old"})
+    static final class ResumeMirror extends MirrorVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.admin().mirrors().resume(name);
+            return done("resumed");
+        }
+    }
+
+    /** A verb that makes topics writable. */
+    abstract static class EndingVerb extends MirrorVerb {
+        @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic; may be repeated. Default: all, and the mirror ends.")
+        List<String> topics = List.of();
+
+        @Option(names = "--wait", paramLabel = "SECONDS", description = "Give up after this time. Default: 60.")
+        private int seconds = 60;
+
+        Duration timeout() {
+            if (seconds < 1 || seconds > 3_600) {
+                throw wrongUsage("--wait is " + seconds + ", allowed are 1 to 3600");
+            }
+            return Duration.ofSeconds(seconds);
+        }
+
+        static Result result(MirrorAdmin.Ending ending) {
+            return Result.of(MirrorJson.of(ending), out -> {
+                out.print(MirrorTables.partitions(ending.partitions()));
+                MirrorTables.printNotes(out, ending.notes());
+            });
+        }
+    }
+
+    /** {@code mirror promote}. */
+    @Command(
+            name = "promote",
+            description = {
+                "Make mirrored topics writable, without losing a record. Stop the source's producers first.",
+                "It waits until the source stands still and everything is copied. A source that is a Lograft is made read-only."
+            },
+            footer = {"", "Example:", "  lograft mirror promote old"})
+    static final class PromoteMirror extends EndingVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            return result(cluster.admin().mirrors().promote(name, topics, timeout()));
+        }
+    }
+
+    /** {@code mirror failover}. */
+    @Command(
+            name = "failover",
+            description = {
+                "Make mirrored topics writable without asking the source, because it is gone.",
+                "Records that were not copied yet are missing. It prints the lag that was last known."
+            },
+            footer = {"", "Example:", "  lograft mirror failover old"})
+    static final class FailOverMirror extends EndingVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            return result(cluster.admin().mirrors().failOver(name, topics, timeout()));
+        }
+    }
+
+    /** {@code mirror delete}. */
+    @Command(name = "delete", description = "Delete a mirror that has no read-only topics. It deletes no topic.", footer = {"", "Example:", "  lograft mirror delete old"})
+    static final class DeleteMirror extends MirrorVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.admin().mirrors().delete(name);
+            return done("deleted");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.lograft.cli.mirror;
+
+import io.lograft.broker.report.TerminalText;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.Table;
+import io.lograft.client.MirrorDescription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Mirrors as text. */
+final class MirrorTables {
+    private MirrorTables() {}
+
+    static Table partitions(List<MirrorDescription.Partition> partitions) {
+        Table table = new Table("TOPIC", "PARTITION", "STATE", "END", "SOURCE-END", "LAG", "LAG-SECONDS", "NOTE");
+        partitions.forEach(copy -> table.row(
+                copy.partition().topic(),
+                copy.partition().partition(),
+                copy.state(),
+                number(copy.endOffset()),
+                number(copy.sourceEndOffset()),
+                number(copy.lagRecords()),
+                seconds(copy.lag()),
+                copy.note()));
+        return table;
+    }
+
+    static String number(OptionalLong value) {
+        return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
+    }
+
+    static String seconds(Optional<Duration> time) {
+        return time.map(known -> Long.toString(known.toSeconds())).orElse("-");
+    }
+
+    static void printNotes(ResultStream out, List<String> notes) {
+        notes.forEach(note -> out.println("note: " + TerminalText.escapeLine(note)));
+    }
+}

@@ -1,0 +1,213 @@
+package io.lograft.client;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.AlterMirrorRequest;
+import io.lograft.proto.v1.CopyStatus;
+import io.lograft.proto.v1.CreateMirrorRequest;
+import io.lograft.proto.v1.CreateMirrorResponse;
+import io.lograft.proto.v1.DescribeMirrorsRequest;
+import io.lograft.proto.v1.EndMirrorRequest;
+import io.lograft.proto.v1.EndMirrorResponse;
+import io.lograft.proto.v1.MirrorAction;
+import io.lograft.proto.v1.MirrorOptions;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.MirrorStatus;
+import io.lograft.proto.v1.UpkeepStatus;
+import io.lograft.proto.v1.VerifyMirrorRequest;
+import io.lograft.proto.v1.VerifyMirrorResponse;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * An operator's calls about mirrors, which copy the topics of a Kafka or of another Lograft with their offsets.
+ *
+ * <pre>{@code
+ * MirrorAdmin mirrors = cluster.admin().mirrors();
+ * mirrors.create(NewMirror.of("old", "kafka-1:9092"));
+ * System.out.println(mirrors.describe("old").lagRecords());
+ * mirrors.promote("old", List.of(), Duration.ofMinutes(1));
+ * }</pre>
+ *
+ * <p>May be used by many threads at once. All methods wait for the answer, and throw {@link LograftException}.
+ */
+public final class MirrorAdmin {
+    /** A broker waits up to half a minute for each answer of a source. */
+    private static final Duration SOURCE_TIME = Duration.ofMinutes(2);
+
+    private final AdminCalls calls;
+
+    /** The partitions that have become writable, and sentences for the operator. */
+    public record Ending(List<MirrorDescription.Partition> partitions, List<String> notes) {}
+
+    /**
+     * The outcome of comparing a partition with its source.
+     *
+     * @param unmatchedRecords records that only one side has, because each side compacts by itself
+     */
+    public record Comparison(TopicPartition partition, long equalRecords, long unmatchedRecords, Optional<String> difference) {}
+
+    MirrorAdmin(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Creates the mirror and its topics. A repeated call changes nothing. */
+    public MirrorPlan create(NewMirror mirror) {
+        return create(request(mirror));
+    }
+
+    /** Asks the source, and says what {@link #create} would do. */
+    public MirrorPlan plan(NewMirror mirror) {
+        return create(request(mirror).setValidateOnly(true));
+    }
+
+    private static CreateMirrorRequest.Builder request(NewMirror mirror) {
+        return CreateMirrorRequest.newBuilder()
+                .setName(mirror.name())
+                .setOptions(MirrorOptions.newBuilder()
+                        .setSource(mirror.source())
+                        .setConfigFile(mirror.configFile())
+                        .addAllTopics(mirror.topics())
+                        .addAllExcludedTopics(mirror.excludedTopics())
+                        .addAllGroups(mirror.groups())
+                        .setThrottleBytesPerSecond(mirror.throttleBytesPerSecond())
+                        .setKeep(mirror.features().contains(NewMirror.Feature.KEEP)))
+                .setAcls(mirror.features().contains(NewMirror.Feature.ACLS))
+                .setReverse(mirror.features().contains(NewMirror.Feature.REVERSE));
+    }
+
+    private MirrorPlan create(CreateMirrorRequest.Builder request) {
+        CreateMirrorResponse answer = askPatiently(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
+        return new MirrorPlan(
+                answer.getTopicsList().stream()
+                        .map(topic -> new MirrorPlan.Topic(topic.getName(), topic.getPartitionCount(), topic.getAction(), topic.getKeptOffsetsList(), topic.getNote()))
+                        .toList(),
+                answer.getGroupsList(),
+                answer.getAclCount(),
+                answer.getNotesList());
+    }
+
+    /** All mirrors, in the order of their names. */
+    public List<MirrorDescription> list() {
+        return described("");
+    }
+
+    /** Throws with UNKNOWN_MIRROR if there is no such mirror. */
+    public MirrorDescription describe(String name) {
+        if (name.isEmpty()) {
+            throw new LograftException(ErrorCode.UNKNOWN_MIRROR, "no mirror has an empty name");
+        }
+        return described(name).get(0);
+    }
+
+    private List<MirrorDescription> described(String name) {
+        DescribeMirrorsRequest request = DescribeMirrorsRequest.newBuilder().setName(name).build();
+        return calls.ask(MirrorServiceGrpc.getDescribeMirrorsMethod(), request).getMirrorsList().stream()
+                .map(MirrorAdmin::description)
+                .toList();
+    }
+
+    /** Stops copying. The topics stay read-only. */
+    public void pause(String name) {
+        alter(name, MirrorAction.MIRROR_ACTION_PAUSE);
+    }
+
+    /** Continues copying, and checks failed partitions again. */
+    public void resume(String name) {
+        alter(name, MirrorAction.MIRROR_ACTION_RESUME);
+    }
+
+    /** Throws with UNSAFE_CHANGE while the mirror has read-only topics. */
+    public void delete(String name) {
+        alter(name, MirrorAction.MIRROR_ACTION_DELETE);
+    }
+
+    private void alter(String name, MirrorAction action) {
+        calls.ask(MirrorServiceGrpc.getAlterMirrorMethod(), AlterMirrorRequest.newBuilder().setName(name).setAction(action).build());
+    }
+
+    /**
+     * Waits until the source's topics stand still and everything is copied, and makes them writable here. Throws with
+     * UNSAFE_CHANGE if that does not happen in time.
+     *
+     * @param topics names; empty for all, which ends the mirror
+     */
+    public Ending promote(String name, Collection<String> topics, Duration timeout) {
+        return end(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics), timeout);
+    }
+
+    /** As {@link #promote}, without asking the source. Records that were not copied yet are missing here. */
+    public Ending failOver(String name, Collection<String> topics, Duration timeout) {
+        return end(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).setFailover(true), timeout);
+    }
+
+    private Ending end(EndMirrorRequest.Builder request, Duration timeout) {
+        EndMirrorResponse answer = askPatiently(MirrorServiceGrpc.getEndMirrorMethod(), request.setTimeoutMs(timeout.toMillis()).build(), timeout);
+        return new Ending(partitions(answer.getPartitionsList()), answer.getNotesList());
+    }
+
+    /** Compares all records of a partition that both sides have. The partition's leader reads them from the source. */
+    public Comparison verify(String name, TopicPartition partition) {
+        VerifyMirrorRequest.Builder request = VerifyMirrorRequest.newBuilder().setName(name).setTopic(partition.topic()).setPartition(partition.partition());
+        long equal = 0;
+        long unmatched = 0;
+        VerifyMirrorResponse answer;
+        do {
+            answer = askPatiently(MirrorServiceGrpc.getVerifyMirrorMethod(), request.build(), Duration.ZERO);
+            equal += answer.getEqualRecords();
+            unmatched += answer.getUnmatchedRecords();
+            request.setFromOffset(answer.getNextOffset()).setEndOffset(answer.getEndOffset());
+        } while (answer.getDifference().isEmpty() && answer.getNextOffset() < answer.getEndOffset());
+        return new Comparison(partition, equal, unmatched, Optional.of(answer.getDifference()).filter(text -> !text.isEmpty()));
+    }
+
+    private <Q, R> R askPatiently(MethodDescriptor<Q, R> method, Q request, Duration work) {
+        return AdminCalls.join(calls.callLongRunning(AdminCalls.always(method, request), work.plus(SOURCE_TIME), Function.identity()));
+    }
+
+    private static MirrorDescription description(MirrorStatus status) {
+        MirrorOptions options = status.getOptions();
+        UpkeepStatus upkeep = status.getUpkeep();
+        return new MirrorDescription(
+                new NewMirror(
+                        status.getName(),
+                        options.getSource(),
+                        options.getConfigFile(),
+                        options.getTopicsList(),
+                        options.getExcludedTopicsList(),
+                        options.getGroupsList(),
+                        options.getThrottleBytesPerSecond(),
+                        options.getKeep() ? Set.of(NewMirror.Feature.KEEP) : Set.of()),
+                status.getState(),
+                partitions(status.getPartitionsList()),
+                upkeep.getGroupCount(),
+                duration(upkeep.hasOffsetsAgeMs() ? upkeep.getOffsetsAgeMs() : -1),
+                upkeep.getNotesList());
+    }
+
+    private static List<MirrorDescription.Partition> partitions(List<CopyStatus> copies) {
+        return copies.stream()
+                .map(copy -> new MirrorDescription.Partition(
+                        new TopicPartition(copy.getTopic(), copy.getPartition()),
+                        copy.getState(),
+                        known(copy.getEndOffset()),
+                        known(copy.getSourceEndOffset()),
+                        duration(copy.getLagMs()),
+                        copy.getNote()))
+                .toList();
+    }
+
+    private static OptionalLong known(long value) {
+        return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
+    }
+
+    private static Optional<Duration> duration(long millis) {
+        return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+    }
+}

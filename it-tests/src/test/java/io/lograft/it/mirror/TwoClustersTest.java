@@ -1,0 +1,210 @@
+package io.lograft.it.mirror;
+
+import static io.lograft.it.mirror.MirrorChecks.PATIENCE;
+import static io.lograft.it.mirror.MirrorChecks.awaitEnd;
+import static io.lograft.it.mirror.MirrorChecks.awaitMirror;
+import static io.lograft.it.mirror.MirrorChecks.lograft;
+import static io.lograft.it.mirror.MirrorChecks.records;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.client.Producer;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.Future;
+
+/** One Lograft mirrors another, takes over from it, and hands back. Each is a single broker. */
+@Tag("kafka")
+class TwoClustersTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS = new org.apache.kafka.common.TopicPartition("orders", 0);
+
+    @RegisterExtension
+    final ClusterProcesses east = new ClusterProcesses(1).withKafka();
+
+    @RegisterExtension
+    final ClusterProcesses west = new ClusterProcesses(1).withKafka();
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void startBoth() throws IOException {
+        east.start(directory.resolve("east"), MirrorChecks.SETTINGS);
+        west.start(directory.resolve("west"), MirrorChecks.SETTINGS);
+        lograft(east, "topic create orders --config retention.ms=2592000000").orFail();
+    }
+
+    @Test
+    @Tag("quick")
+    void aPromotionLosesNothingAndTheWayBackKeepsTheTopic() throws Exception {
+        write(east, "orders", 10);
+        transact(east, false);
+        transact(east, true);
+        commit(east, "billing", new OffsetAndMetadata(5, Optional.of(7), "five"));
+        try (Lograft old = Lograft.connect(east.bootstrap());
+                Lograft cluster = Lograft.connect(west.bootstrap())) {
+            old.admin().deleteRecords(Map.of(ORDERS, 3L));
+            refusesWhatCannotWork();
+            assertThat(lograft(west, "mirror create old --from " + east.kafkaBootstrap()).orFail()).contains("1 topic and 1 group");
+            awaitEnd(cluster, "old", "orders-0", 14);
+            assertThat(lograft(east, "mirror create loop --from " + west.kafkaBootstrap()).err()).contains("circle");
+            isReadOnly(cluster);
+            followsTheSource(old, cluster);
+
+            assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +8 +0 +same");
+            write(east, "orders", 2);
+            assertThat(lograft(west, "mirror promote old").orFail()).containsPattern("orders +0 +promoted +16");
+
+            assertThat(records(west.kafkaBootstrap(), "orders")).hasSize(10).isEqualTo(records(east.kafkaBootstrap(), "orders"));
+            assertThat(resumed(west, "billing")).first().extracting(MirrorChecks.Seen::offset).isEqualTo(5L);
+            assertThatThrownBy(() -> write(east, "orders", 1)).hasCauseInstanceOf(PolicyViolationException.class);
+            write(west, "orders", 4);
+            lograft(west, "mirror delete old").orFail();
+
+            assertThat(lograft(east, "mirror create back --reverse --from " + west.kafkaBootstrap()).orFail())
+                    .containsPattern("orders +2 +reverse")
+                    .doesNotContain("saved");
+            awaitEnd(old, "back", "orders-0", 20);
+            lograft(east, "mirror verify back").orFail();
+        }
+    }
+
+    private void refusesWhatCannotWork() {
+        String create = "mirror create old --from ";
+        assertThat(lograft(west, create + west.kafkaBootstrap()).err()).contains("cannot mirror itself");
+        assertThat(lograft(west, create + east.httpAddress(1) + "x").err()).contains("HOST:PORT");
+        assertThat(lograft(west, create + east.kafkaBootstrap() + " --topic (").err()).contains("regular expression");
+        assertThat(lograft(west, create + east.kafkaBootstrap() + " --from-config ../a").err()).contains("mirror.config.dir");
+        assertThat(lograft(west, create + east.kafkaBootstrap() + " --dry-run").orFail()).contains("would create");
+        assertThat(lograft(west, "mirror describe old").err()).contains("UNKNOWN_MIRROR");
+    }
+
+    private void isReadOnly(Lograft cluster) {
+        assertThatThrownBy(() -> write(west, "orders", 1)).hasCauseInstanceOf(PolicyViolationException.class).hasMessageContaining("mirror promote old");
+        try (Producer producer = cluster.producer()) {
+            assertThatThrownBy(() -> producer.send(io.lograft.client.ProducerRecord.of("orders", "a", "b")).join())
+                    .hasMessageContaining("TOPIC_READ_ONLY");
+        }
+        assertThatThrownBy(() -> cluster.admin().deleteRecords(Map.of(ORDERS, 5L))).hasMessageContaining("TOPIC_READ_ONLY");
+        assertThatThrownBy(() -> cluster.admin().addPartitions("orders", 5)).hasMessageContaining("TOPIC_READ_ONLY");
+        assertThat(lograft(west, "mirror delete old").err()).contains("read-only topics: orders");
+    }
+
+    private void followsTheSource(Lograft old, Lograft cluster) {
+        assertThat(cluster.admin().describeTopic("orders").configs()).containsEntry("retention.ms", "2592000000");
+        old.admin().addPartitions("orders", 2);
+        old.admin().alterTopic("orders", Map.of("retention.ms", "-1"), List.of());
+        old.admin().createTopic(NewTopic.of("later"));
+        awaitMirror(cluster, "old", "three partitions", mirror -> mirror.partitions().size() == 3);
+        Eventually.holds(PATIENCE, "the setting and the log start follow", () ->
+                cluster.admin().describeTopic("orders").configs().get("retention.ms").equals("-1")
+                        && cluster.admin().beginningOffsets(List.of(ORDERS)).get(ORDERS) == 3);
+    }
+
+    @Test
+    void aFailoverClampsTheGroupsAndTheWayBackSavesWhatWasNotCopied() throws Exception {
+        lograft(east, "topic create recreated").orFail();
+        write(east, "orders", 10);
+        write(east, "recreated", 2);
+        try (Lograft old = Lograft.connect(east.bootstrap());
+                Lograft cluster = Lograft.connect(west.bootstrap())) {
+            lograft(west, "mirror create old --from " + east.kafkaBootstrap()).orFail();
+            awaitEnd(cluster, "old", "orders-0", 10);
+            awaitEnd(cluster, "old", "recreated-0", 2);
+            commit(east, "ahead", new OffsetAndMetadata(13));
+            Eventually.holds(PATIENCE, "the offset is clamped", () -> cluster.admin().groups().committed("ahead").equals(Map.of(ORDERS, 10L)));
+            aRecreatedTopicFailsAndIsCopiedAgainOnRequest(cluster);
+
+            lograft(west, "mirror pause old").orFail();
+            awaitMirror(cluster, "old", "all is stopped", mirror -> mirror.partitions().stream().allMatch(copy -> copy.state().equals("stopped")));
+            write(east, "orders", 3);
+            east.kill(east.ids());
+            assertThat(lograft(west, "mirror failover old").orFail()).containsPattern("orders +0 +failed-over +10").contains("missing here");
+            write(west, "orders", 5);
+            assertThat(resumed(west, "ahead")).extracting(MirrorChecks.Seen::offset).containsExactly(10L, 11L, 12L, 13L, 14L);
+
+            east.restart(east.ids());
+            assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +10 +0 +same");
+            Path saved = directory.resolve("saved.jsonl");
+            assertThat(lograft(east, "mirror create back --reverse --save " + saved + " --from " + west.kafkaBootstrap()).orFail())
+                    .contains("saved 3 records");
+            assertThat(Files.readAllLines(saved)).hasSize(3).first().asString().contains("\"offset\":10");
+            awaitEnd(old, "back", "orders-0", 15);
+            lograft(east, "mirror promote back").orFail();
+            assertThat(records(east.kafkaBootstrap(), "orders")).hasSize(15).isEqualTo(records(west.kafkaBootstrap(), "orders"));
+            write(east, "recreated", 1);
+        }
+    }
+
+    private void aRecreatedTopicFailsAndIsCopiedAgainOnRequest(Lograft cluster) throws Exception {
+        lograft(east, "topic delete recreated").orFail();
+        lograft(east, "topic create recreated").orFail();
+        write(east, "recreated", 4);
+        Eventually.holds(PATIENCE, "the failure is an event", () -> lograft(west, "cluster events").out().contains("recreated-0 has failed"));
+        assertThat(lograft(west, "mirror describe old").orFail()).containsPattern("recreated +0 +failed +2 .*deleted and recreated");
+        assertThat(lograft(west, "mirror promote old").err()).contains("recreated-0 has failed");
+        assertThat(lograft(west, "mirror verify old").status()).isOne();
+        lograft(west, "topic delete recreated").orFail();
+        awaitEnd(cluster, "old", "recreated-0", 4);
+    }
+
+    /** Writes one batch to partition 0. */
+    private static void write(ClusterProcesses brokers, String topic, int count) throws Exception {
+        try (KafkaProducer<String, String> producer = MirrorChecks.producer(brokers.kafkaBootstrap(), Map.of("linger.ms", "60000"))) {
+            List<Future<?>> sent = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                sent.add(producer.send(new ProducerRecord<>(topic, 0, "k" + i, brokers.bootstrap() + " " + i)));
+            }
+            producer.flush();
+            sent.getLast().get();
+        }
+    }
+
+    private static void transact(ClusterProcesses brokers, boolean commits) throws Exception {
+        try (KafkaProducer<String, String> producer = MirrorChecks.producer(brokers.kafkaBootstrap(), Map.of("transactional.id", "t"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", 0, "t", commits ? "committed" : "aborted")).get();
+            if (commits) {
+                producer.commitTransaction();
+            } else {
+                producer.abortTransaction();
+            }
+        }
+    }
+
+    private static void commit(ClusterProcesses brokers, String group, OffsetAndMetadata offset) {
+        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
+            consumer.commitSync(Map.of(KAFKA_ORDERS, offset));
+        }
+    }
+
+    /** What a consumer of the group reads. It fails if it would have to reset, and hangs on an epoch that is too high. */
+    private static List<MirrorChecks.Seen> resumed(ClusterProcesses brokers, String group) {
+        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
+            consumer.assign(List.of(KAFKA_ORDERS));
+            return MirrorChecks.rest(consumer);
+        }
+    }
+}
