@@ -23,8 +23,9 @@
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
-#   make bench-join       how soon a new group reads its first record (bench/join.sh)
+#   make bench-join bench-mirror       how soon a new group reads its first record (bench/join.sh)
 #   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
+#   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
@@ -142,6 +143,9 @@ bench-console:
 
 bench-join:
 	bench/join.sh
+
+bench-mirror:
+	bench/mirror.sh
 
 bench-transactions:
 	bench/transactions.sh

@@ -116,6 +116,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "one write in a hundred waits {{ $value | humanizeDuration }} or more for its acknowledgement"
+      - alert: LograftMirrorBehind
+        expr: max by (job, mirror) (lograft_mirror_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "mirror {{ $labels.mirror }} is {{ $value | humanizeDuration }} behind its source"
+
+      - alert: LograftMirrorFailed
+        expr: sum by (job, mirror) (lograft_mirror_failed_partitions) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "mirror {{ $labels.mirror }} no longer copies {{ $value }} partitions"
+
       # Flink keeps a transaction open from one checkpoint to the next. Keep the limit above your longest checkpoint interval.
       - alert: LograftTransactionOpenTooLong
         expr: max by (job) (lograft_oldest_open_transaction_seconds) > 900

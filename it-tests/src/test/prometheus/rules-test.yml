@@ -20,6 +20,8 @@ tests:
       - {series: 'lograft_is_clock_sound{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'up{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_mirror_lag_seconds{job="lograft",mirror="old"}', values: 300 301+60x10 0}
+      - {series: 'lograft_mirror_failed_partitions{job="lograft",mirror="old"}', values: 0 1+0x10 0}
       - {series: 'lograft_group_lag_seconds{job="lograft"}', values: 600 601+0x10 600}
       - {series: 'lograft_oldest_open_transaction_seconds{job="lograft"}', values: 900 901+60x10 0}
       - {series: 'lograft_oldest_open_transaction_seconds{job="lograft-flink"}', values: 0+60x10 0 60}
@@ -37,6 +39,7 @@ tests:
           - {labels: '{alertname="LograftPartitionOffline"}', value: 1}
           - {labels: '{alertname="LograftWritesRefused"}', value: 1}
           - {labels: '{alertname="LograftNoController"}', value: 1}
+          - {labels: '{alertname="LograftMirrorFailed"}', value: 1}
           - {labels: '{alertname="LograftLeaderUnreachable"}', value: 1}
       - expr: *began
         eval_time: 3m
@@ -50,6 +53,7 @@ tests:
           - {labels: '{alertname="LograftClockWrong"}', value: 1}
           - {labels: '{alertname="LograftVoterMissing"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
+          - {labels: '{alertname="LograftMirrorBehind"}', value: 1}
           - {labels: '{alertname="LograftTransactionOpenTooLong"}', value: 1}
       - expr: *began
         eval_time: 11m

@@ -167,6 +167,8 @@ public final class PartitionCopy {
         if (phase == Phase.CHECKING && sourceStart > checkedOffset) {
             // What the source has deleted cannot be compared.
             checkedUpTo(sourceStart);
+        } else if (sourceStart - nextOffset > SourceBatches.GAP_MAX) {
+            fail("the source's log starts at offset " + sourceStart + ", which is too far ahead to be filled up to", effects);
         } else if (sourceStart > nextOffset) {
             skipTo(sourceStart, effects);
         } else {
@@ -182,7 +184,8 @@ public final class PartitionCopy {
         }
         SourceBatches batches = new SourceBatches(answer, checkedOffset);
         if (batches.nextOffset() == checkedOffset) {
-            isProbing = true;
+            // An answer may also be empty because other partitions have filled it.
+            isProbing = answer.lastStableOffset() <= checkedOffset;
             batches.fault().ifPresent(fault -> doubt(fault, nowMs, effects));
             return;
         }

@@ -25,6 +25,9 @@ import java.util.Set;
  * without their producers. Pure, but it changes the answer's bytes.
  */
 public final class SourceBatches {
+    /** An empty batch stands for 2^31 offsets, so a longer gap would take megabytes. No real log has one. */
+    static final long GAP_MAX = 1L << 45;
+
     private static final BatchValidator VALIDATOR = BatchValidator.forOtherLogs(SettingTable.BATCH_BYTES_LIMIT);
     private static final int LEGACY_BATCH_BYTES = 64 << 10;
 
@@ -72,8 +75,9 @@ public final class SourceBatches {
         while (fault.isEmpty() && batches.advance()) {
             take(batches.batch());
         }
-        // A source cuts an answer off anywhere after its first batch.
-        if (batches.position() == 0) {
+        int left = bytes.limit() - batches.position();
+        boolean isCutOff = left <= BatchHeader.MAGIC_POSITION || frameBytes(bytes, batches.position()) > left;
+        if (!isCutOff) {
             fault = fault.or(() -> batches.fault().map(BatchFault::message));
         }
     }
@@ -85,6 +89,10 @@ public final class SourceBatches {
             return;
         }
         BatchHeader header = batch.header();
+        if (header.baseOffset() < 0 || header.baseOffset() - nextOffset > GAP_MAX) {
+            fault = Optional.of("it names the offset " + header.baseOffset());
+            return;
+        }
         boolean isVisible = isVisible(batch);
         if (header.nextOffset() <= nextOffset) {
             return;

@@ -79,7 +79,7 @@ public final class ExampleClients {
     }
 
     /** The command that runs a class of the Java examples, or of Connect, with the newest client that both know. */
-    static String[] java(String mainClass) throws IOException {
+    public static String[] java(String mainClass) throws IOException {
         return java(JAVA.resolve("lib") + "/*", mainClass);
     }
 
@@ -88,7 +88,7 @@ public final class ExampleClients {
     }
 
     /** The command that runs the example of a framework, which has a directory and libraries of its own. */
-    static String[] framework(String name, String mainClass) {
+    public static String[] framework(String name, String mainClass) {
         Path target = EXAMPLES.resolve(name).resolve("target");
         return jvm(target.resolve("classes") + File.pathSeparator + target.resolve("lib") + "/*", "256m", mainClass);
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** An application that a test freezes, kills and starts again. All its runs print to one file. For one thread. */
-final class KilledProgram implements AutoCloseable {
+public final class KilledProgram implements AutoCloseable {
     private static final int TAIL_SIZE = 6_000;
 
     private final ProcessBuilder builder;
@@ -18,7 +18,7 @@ final class KilledProgram implements AutoCloseable {
     private Process process;
 
     /** Starts a JVM. Its output replaces the file's content. A killed JVM leaves its temporary files in {@code scratch}. */
-    KilledProgram(Path output, Path scratch, String[] command, String... arguments) throws IOException {
+    public KilledProgram(Path output, Path scratch, String[] command, String... arguments) throws IOException {
         Files.createDirectories(output.getParent());
         this.output = Files.write(output, List.of());
         this.builder = new ProcessBuilder(
@@ -49,7 +49,7 @@ final class KilledProgram implements AutoCloseable {
         }
     }
 
-    String tail() {
+    public String tail() {
         try {
             String all = Files.readString(output);
             return all.substring(Math.max(0, all.length() - TAIL_SIZE));

@@ -109,13 +109,13 @@ final class SourceConnections implements AutoCloseable {
     void poll(long waitMs) {
         long nowMs = Time.SYSTEM.milliseconds();
         int openBefore = open.size();
+        try {
         for (int left = waiting.size(); left > 0; left--) {
             send(waiting.remove(), nowMs);
         }
-        try {
             client.poll(open.size() < openBefore ? 0 : waitMs, nowMs);
-        } catch (KafkaException | IllegalStateException | IllegalArgumentException garbled) {
-            // An answer could not be parsed, and it is not known whose it was.
+        } catch (RuntimeException garbled) {
+            // The parsers throw plain runtime exceptions, which do not tell whose answer it was.
             MirrorException failure =
                     MirrorException.ofSource("the source does not answer in Kafka's protocol: " + properties.describe(garbled));
             List.copyOf(open.values()).forEach(answer -> answer.completeExceptionally(failure));

@@ -84,9 +84,9 @@ final class LedCopy {
         on(new CopyEvent.Wanted(false));
     }
 
-    /** Gives the core its tail if it asks for it, and the log has settled. */
+    /** Gives the core its tail if it asks for it, the source can be read, and the log has settled. */
     void openIfDue(Mirror mirror) {
-        if (!core.needsOwnTail(context.clock().nowMs())) {
+        if (leader.equals(SourceView.Leader.NONE) || !core.needsOwnTail(context.clock().nowMs())) {
             return;
         }
         try {

@@ -1,0 +1,132 @@
+package io.lograft.broker.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.record.BatchValidator;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A {@link PartitionCopy} with a log in memory, whose appends are committed, refused or lost when a test says so. */
+final class ModelCopy {
+    final List<TopicLink.Gap> gaps = new ArrayList<>();
+    final List<String> failures = new ArrayList<>();
+    boolean isCompacted;
+    boolean keepsRecords;
+    boolean isDiskFull;
+
+    private final ModelSource source;
+    private final List<RecordBatch> log = new ArrayList<>();
+    private final Deque<CopyEvent> outcomes = new ArrayDeque<>();
+    private PartitionCopy copy;
+    private long start;
+    private long committed;
+    private long nowMs;
+
+    ModelCopy(ModelSource source) {
+        this.source = source;
+        changeLeader(true);
+    }
+
+    /** A new leader knows nothing but its log, and may lack what was not committed. */
+    void changeLeader(boolean hasAll) {
+        log.removeIf(batch -> !hasAll && batch.baseOffset() >= committed);
+        committed = end();
+        outcomes.clear();
+        copy = new PartitionCopy(nowMs);
+        on(new CopyEvent.Wanted(true));
+    }
+
+    /** Opens and reads, as far as the copy asks for it. */
+    void read(int batchCount) {
+        nowMs += 100;
+        if (copy.needsOwnTail(nowMs)) {
+            OwnTail tail = OwnTail.find(start, end(), offset -> log.stream().filter(batch -> batch.nextOffset() > offset).findFirst().orElseThrow());
+            on(new CopyEvent.Opened(tail, isCompacted, keepsRecords));
+        }
+        copy.nextRead().ifPresent(place -> {
+            on(new CopyEvent.ReadSent());
+            on(new CopyEvent.Answered(source.fetch(place, batchCount)));
+        });
+    }
+
+    void commit() {
+        if (!outcomes.isEmpty()) {
+            CopyEvent outcome = outcomes.remove();
+            if (outcome instanceof CopyEvent.Appended(long nextOffset)) {
+                committed = nextOffset;
+            }
+            on(outcome);
+        }
+    }
+
+    /** Runs without faults, for longer than the copy doubts a finding. */
+    void settle() {
+        for (long untilMs = nowMs + 2 * PartitionCopy.DOUBT_MS; nowMs < untilMs; ) {
+            read(50);
+            commit();
+        }
+    }
+
+    void on(CopyEvent event) {
+        List<CopyEffect> effects = new ArrayList<>();
+        copy.on(event, nowMs, effects);
+        for (CopyEffect effect : effects) {
+            switch (effect) {
+                case CopyEffect.Append(List<RecordBatch> batches) -> append(batches);
+                case CopyEffect.AdvanceLogStart(long offset) -> {
+                    assertThat(offset).isLessThanOrEqualTo(committed);
+                    start = Math.max(start, offset);
+                }
+                case CopyEffect.ReportGap(TopicLink.Gap gap) -> gaps.add(gap);
+                case CopyEffect.ReportFailure(String reason) -> failures.add(reason);
+            }
+        }
+    }
+
+    private void append(List<RecordBatch> batches) {
+        if (isDiskFull || batches.getFirst().baseOffset() != end()) {
+            outcomes.add(new CopyEvent.AppendRefused(isDiskFull ? "DISK_FULL" : "OFFSET_OUT_OF_RANGE"));
+            return;
+        }
+        for (RecordBatch batch : batches) {
+            assertThat(batch.baseOffset()).isEqualTo(end());
+            assertThat(BatchValidator.forOtherLogs(Integer.MAX_VALUE).check(batch)).isEmpty();
+            log.add(batch);
+        }
+        outcomes.add(new CopyEvent.Appended(end()));
+    }
+
+    PartitionCopy core() {
+        return copy;
+    }
+
+    long lagMs() {
+        return copy.lag().millis(nowMs, 1_000);
+    }
+
+    long start() {
+        return start;
+    }
+
+    long end() {
+        return log.isEmpty() ? 0 : log.getLast().nextOffset();
+    }
+
+    SortedMap<Long, String> visible() {
+        SortedMap<Long, String> values = new TreeMap<>();
+        for (RecordBatch batch : log) {
+            for (RecordCursor records = batch.records(); records.advance(); ) {
+                values.put(records.record().offset(), new String(records.record().value(), StandardCharsets.UTF_8));
+            }
+        }
+        return values.tailMap(start);
+    }
+}
