@@ -462,10 +462,38 @@ final class BrokerArchitectureTest {
             GRPC,
             PROTOBUF,
             LOGGER);
-    static final ArchRule MIRRORS_ARE_PURE = mayUseOnly("mirror", ROOT + "group", "io.lograft.access", "io.lograft.record.legacy", "com.google.re2j", METADATA, RECORD);
 
     @ArchTest
-    static final ArchRule MIRROR_RUNTIME = mayUseOnly("mirror.runtime", ROOT + "concurrent", ROOT + "coordinator", ROOT + "log", ROOT + "log.compact", ROOT + "metrics", ROOT + "mirror", ROOT + "replica", ROOT + "replica.runtime", ROOT + "service", ROOT + "validation", "io.lograft.access", METADATA, WIRE, RECORD, MESSAGES, GRPC, PROTOBUF, LOGGER);
+    static final ArchRule MIRRORS_ARE_PURE = mayUseOnly(
+            "mirror",
+            ROOT + "group",
+            "io.lograft.access",
+            "io.lograft.record.legacy",
+            "com.google.re2j",
+            METADATA,
+            RECORD);
+
+    @ArchTest
+    static final ArchRule MIRROR_RUNTIME = mayUseOnly(
+            "mirror.runtime",
+            ROOT + "concurrent",
+            ROOT + "coordinator",
+            ROOT + "log",
+            ROOT + "log.compact",
+            ROOT + "metrics",
+            ROOT + "mirror",
+            ROOT + "replica",
+            ROOT + "replica.runtime",
+            ROOT + "service",
+            ROOT + "validation",
+            "io.lograft.access",
+            METADATA,
+            WIRE,
+            RECORD,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
 
     @ArchTest
     static final ArchRule DUMPS = mayUseOnly(

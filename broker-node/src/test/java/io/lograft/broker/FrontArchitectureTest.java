@@ -220,10 +220,27 @@ final class FrontArchitectureTest {
             PROTOBUF);
 
     @ArchTest
-    static final ArchRule MIRROR_SERVICE = mayUseOnly("api.mirror", ROOT + "access", ROOT + "mirror", ROOT + "mirror.runtime", ROOT + "service", ROOT + "transport", METADATA, WIRE, MESSAGES, GRPC, LOGGER);
+    static final ArchRule MIRROR_SERVICE = mayUseOnly(
+            "api.mirror",
+            ROOT + "access",
+            ROOT + "mirror",
+            ROOT + "mirror.runtime",
+            ROOT + "service",
+            ROOT + "transport",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC,
+            LOGGER);
 
     @ArchTest
-    static final ArchRule KAFKA_AS_A_SOURCE = kafkaMayUseOnly("kafka.source", ROOT + "kafka.security", ROOT + "mirror", "io.lograft.access", "org.apache.kafka.clients..", "org.apache.kafka.common..");
+    static final ArchRule KAFKA_AS_A_SOURCE = kafkaMayUseOnly(
+            "kafka.source",
+            ROOT + "kafka.security",
+            ROOT + "mirror",
+            "io.lograft.access",
+            "org.apache.kafka.clients..",
+            "org.apache.kafka.common..");
 
     @ArchTest
     static final ArchRule KAFKAS_PROTOCOL = kafkaMayUseOnly(

@@ -8,6 +8,7 @@ import io.lograft.cli.kubernetes.KubernetesCommand;
 import io.lograft.cli.local.LocalCommand;
 import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.migration.KafkaCommand;
+import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.security.SecurityCommand;
@@ -41,7 +42,6 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
-import io.lograft.cli.mirror.MirrorCommand;
 
 /**
  * The command {@code lograft}. Exit status: 0 done, 1 failed (one line {@code error: CODE: why} on stderr), 2 wrong

@@ -51,7 +51,8 @@ public final class MirrorAdmin {
      *
      * @param unmatchedRecords records that only one side has, because each side compacts by itself
      */
-    public record Comparison(TopicPartition partition, long equalRecords, long unmatchedRecords, Optional<String> difference) {}
+    public record Comparison(
+            TopicPartition partition, long equalRecords, long unmatchedRecords, Optional<String> difference) {}
 
     MirrorAdmin(AdminCalls calls) {
         this.calls = calls;
@@ -83,10 +84,16 @@ public final class MirrorAdmin {
     }
 
     private MirrorPlan create(CreateMirrorRequest.Builder request) {
-        CreateMirrorResponse answer = askPatiently(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
+        CreateMirrorResponse answer =
+                askPatiently(MirrorServiceGrpc.getCreateMirrorMethod(), request.build(), Duration.ZERO);
         return new MirrorPlan(
                 answer.getTopicsList().stream()
-                        .map(topic -> new MirrorPlan.Topic(topic.getName(), topic.getPartitionCount(), topic.getAction(), topic.getKeptOffsetsList(), topic.getNote()))
+                        .map(topic -> new MirrorPlan.Topic(
+                                topic.getName(),
+                                topic.getPartitionCount(),
+                                topic.getAction(),
+                                topic.getKeptOffsetsList(),
+                                topic.getNote()))
                         .toList(),
                 answer.getGroupsList(),
                 answer.getAclCount(),
@@ -107,7 +114,8 @@ public final class MirrorAdmin {
     }
 
     private List<MirrorDescription> described(String name) {
-        DescribeMirrorsRequest request = DescribeMirrorsRequest.newBuilder().setName(name).build();
+        DescribeMirrorsRequest request =
+                DescribeMirrorsRequest.newBuilder().setName(name).build();
         return calls.ask(MirrorServiceGrpc.getDescribeMirrorsMethod(), request).getMirrorsList().stream()
                 .map(MirrorAdmin::description)
                 .toList();
@@ -129,7 +137,9 @@ public final class MirrorAdmin {
     }
 
     private void alter(String name, MirrorAction action) {
-        calls.ask(MirrorServiceGrpc.getAlterMirrorMethod(), AlterMirrorRequest.newBuilder().setName(name).setAction(action).build());
+        calls.ask(
+                MirrorServiceGrpc.getAlterMirrorMethod(),
+                AlterMirrorRequest.newBuilder().setName(name).setAction(action).build());
     }
 
     /**
@@ -144,17 +154,24 @@ public final class MirrorAdmin {
 
     /** As {@link #promote}, without asking the source. Records that were not copied yet are missing here. */
     public Ending failOver(String name, Collection<String> topics, Duration timeout) {
-        return end(EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).setFailover(true), timeout);
+        return end(
+                EndMirrorRequest.newBuilder().setName(name).addAllTopics(topics).setFailover(true), timeout);
     }
 
     private Ending end(EndMirrorRequest.Builder request, Duration timeout) {
-        EndMirrorResponse answer = askPatiently(MirrorServiceGrpc.getEndMirrorMethod(), request.setTimeoutMs(timeout.toMillis()).build(), timeout);
+        EndMirrorResponse answer = askPatiently(
+                MirrorServiceGrpc.getEndMirrorMethod(),
+                request.setTimeoutMs(timeout.toMillis()).build(),
+                timeout);
         return new Ending(partitions(answer.getPartitionsList()), answer.getNotesList());
     }
 
     /** Compares all records of a partition that both sides have. The partition's leader reads them from the source. */
     public Comparison verify(String name, TopicPartition partition) {
-        VerifyMirrorRequest.Builder request = VerifyMirrorRequest.newBuilder().setName(name).setTopic(partition.topic()).setPartition(partition.partition());
+        VerifyMirrorRequest.Builder request = VerifyMirrorRequest.newBuilder()
+                .setName(name)
+                .setTopic(partition.topic())
+                .setPartition(partition.partition());
         long equal = 0;
         long unmatched = 0;
         VerifyMirrorResponse answer;
@@ -164,11 +181,13 @@ public final class MirrorAdmin {
             unmatched += answer.getUnmatchedRecords();
             request.setFromOffset(answer.getNextOffset()).setEndOffset(answer.getEndOffset());
         } while (answer.getDifference().isEmpty() && answer.getNextOffset() < answer.getEndOffset());
-        return new Comparison(partition, equal, unmatched, Optional.of(answer.getDifference()).filter(text -> !text.isEmpty()));
+        return new Comparison(
+                partition, equal, unmatched, Optional.of(answer.getDifference()).filter(text -> !text.isEmpty()));
     }
 
     private <Q, R> R askPatiently(MethodDescriptor<Q, R> method, Q request, Duration work) {
-        return AdminCalls.join(calls.callLongRunning(AdminCalls.always(method, request), work.plus(SOURCE_TIME), Function.identity()));
+        return AdminCalls.join(
+                calls.callLongRunning(AdminCalls.always(method, request), work.plus(SOURCE_TIME), Function.identity()));
     }
 
     private static MirrorDescription description(MirrorStatus status) {

@@ -17,7 +17,12 @@ import java.util.OptionalLong;
  * @param notes sentences about topics and groups that are not copied
  */
 public record MirrorDescription(
-        NewMirror options, String state, List<Partition> partitions, int groupCount, Optional<Duration> offsetsAge, List<String> notes) {
+        NewMirror options,
+        String state,
+        List<Partition> partitions,
+        int groupCount,
+        Optional<Duration> offsetsAge,
+        List<String> notes) {
 
     /**
      * The copy of one partition. A value is empty if it is not known.
@@ -30,7 +35,12 @@ public record MirrorDescription(
      * @param note why it waits or has failed, or its last gap
      */
     public record Partition(
-            TopicPartition partition, String state, OptionalLong endOffset, OptionalLong sourceEndOffset, Optional<Duration> lag, String note) {
+            TopicPartition partition,
+            String state,
+            OptionalLong endOffset,
+            OptionalLong sourceEndOffset,
+            Optional<Duration> lag,
+            String note) {
 
         /** The offsets that the source had, when it last answered, and the copy lacks. */
         public OptionalLong lagRecords() {
@@ -51,14 +61,20 @@ public record MirrorDescription(
 
     /** The sum over the mirrored partitions; empty if it is not known for one of them. */
     public OptionalLong lagRecords() {
-        List<OptionalLong> lags = partitions.stream().filter(Partition::isMirrored).map(Partition::lagRecords).toList();
+        List<OptionalLong> lags = partitions.stream()
+                .filter(Partition::isMirrored)
+                .map(Partition::lagRecords)
+                .toList();
         return lags.contains(OptionalLong.empty())
                 ? OptionalLong.empty()
-                : OptionalLong.of(lags.stream().mapToLong(OptionalLong::getAsLong).sum());
+                : OptionalLong.of(
+                        lags.stream().mapToLong(OptionalLong::getAsLong).sum());
     }
 
     /** The greatest that is known of a partition. */
     public Optional<Duration> lag() {
-        return partitions.stream().flatMap(partition -> partition.lag().stream()).max(Comparator.naturalOrder());
+        return partitions.stream()
+                .flatMap(partition -> partition.lag().stream())
+                .max(Comparator.naturalOrder());
     }
 }

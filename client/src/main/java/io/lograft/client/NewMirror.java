@@ -64,7 +64,8 @@ public record NewMirror(
     }
 
     public NewMirror withTopics(List<String> patterns) {
-        return new NewMirror(name, source, configFile, patterns, excludedTopics, groups, throttleBytesPerSecond, features);
+        return new NewMirror(
+                name, source, configFile, patterns, excludedTopics, groups, throttleBytesPerSecond, features);
     }
 
     public NewMirror withExcludedTopics(List<String> patterns) {
@@ -72,7 +73,8 @@ public record NewMirror(
     }
 
     public NewMirror withGroups(List<String> patterns) {
-        return new NewMirror(name, source, configFile, topics, excludedTopics, patterns, throttleBytesPerSecond, features);
+        return new NewMirror(
+                name, source, configFile, topics, excludedTopics, patterns, throttleBytesPerSecond, features);
     }
 
     public NewMirror withThrottle(long bytesPerSecond) {

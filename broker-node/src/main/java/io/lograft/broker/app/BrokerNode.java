@@ -113,7 +113,10 @@ public final class BrokerNode implements AutoCloseable {
             throws IOException, ConfigException {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
-            node.endpoints.start(detail -> node.insight.scrape(detail) + node.mirrors.runtime().metrics(), node.console::addTo);
+            node.endpoints.start(
+                    detail ->
+                            node.insight.scrape(detail) + node.mirrors.runtime().metrics(),
+                    node.console::addTo);
             node.security.start(node.metrics);
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
@@ -193,8 +196,6 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("queue", LOOPS, member.clocks()));
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
-                metadataLoop, fetchLoops, systemThreads.loops("codec", LOOPS, member.clocks()));
-        sharedServices = SharedServices.of(serviceParts, threads);
         mirrors = NodeMirrors.of(serviceParts, sharedServices, fatal);
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
@@ -219,7 +220,8 @@ public final class BrokerNode implements AutoCloseable {
                         metrics,
                         List.of(
                                 logService,
-                                insight.service(), mirrors.service(),
+                                insight.service(),
+                                mirrors.service(),
                                 insight.diagnostics(),
                                 insight.historyService(),
                                 security.service(session::submit))),

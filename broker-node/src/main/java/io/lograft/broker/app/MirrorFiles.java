@@ -46,9 +46,11 @@ record MirrorFiles(Optional<String> directory) {
                 properties.load(in);
             }
         } catch (IOException | IllegalArgumentException unreadable) {
-            throw refusal(name + " in " + setting + " cannot be read as a properties file (" + unreadable.getClass().getSimpleName() + ")");
+            throw refusal(name + " in " + setting + " cannot be read as a properties file ("
+                    + unreadable.getClass().getSimpleName() + ")");
         }
-        return properties.stringPropertyNames().stream().collect(Collectors.toMap(Function.identity(), properties::getProperty));
+        return properties.stringPropertyNames().stream()
+                .collect(Collectors.toMap(Function.identity(), properties::getProperty));
     }
 
     private static MirrorException refusal(String message) {

@@ -27,7 +27,8 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
                         shared.groups(),
                         parts.peers()::channelTo,
                         source -> new KafkaSourceCluster(source, files.read(source.configFile())),
-                        new MirrorContext.Settings(parts.config().topics(), config.topicsInterval(), config.offsetsInterval()),
+                        new MirrorContext.Settings(
+                                parts.config().topics(), config.topicsInterval(), config.offsetsInterval()),
                         Clock.SYSTEM),
                 fatal);
         parts.session().addListener((before, now, records) -> runtime.follow(now));

@@ -280,9 +280,24 @@ public enum Metric {
             "queue",
             "topic",
             "partition"),
-    MIRROR_LAG_TIME(Section.MIRRORS, Type.GAUGE, "lograft_mirror_lag_seconds", "The time since the partitions that this broker leads last had all records of the source. It also grows while the source does not answer, and while the mirror is paused.", "mirror"),
-    MIRROR_LAG_RECORDS(Section.MIRRORS, Type.GAUGE, "lograft_mirror_lag_records", "Offsets that the source had when it last answered, and that the partitions which this broker leads lack.", "mirror"),
-    MIRROR_FAILURES(Section.MIRRORS, Type.GAUGE, "lograft_mirror_failed_partitions", "Partitions that this broker leads and that are not copied any further.", "mirror"),
+    MIRROR_LAG_TIME(
+            Section.MIRRORS,
+            Type.GAUGE,
+            "lograft_mirror_lag_seconds",
+            "The time since the partitions that this broker leads last had all records of the source. It also grows while the source does not answer, and while the mirror is paused.",
+            "mirror"),
+    MIRROR_LAG_RECORDS(
+            Section.MIRRORS,
+            Type.GAUGE,
+            "lograft_mirror_lag_records",
+            "Offsets that the source had when it last answered, and that the partitions which this broker leads lack.",
+            "mirror"),
+    MIRROR_FAILURES(
+            Section.MIRRORS,
+            Type.GAUGE,
+            "lograft_mirror_failed_partitions",
+            "Partitions that this broker leads and that are not copied any further.",
+            "mirror"),
 
     DIRECTORY_FREE_BYTES(
             Section.DISKS,

@@ -41,7 +41,9 @@ public record CopiedSettings(SortedMap<String, String> values, SortedMap<String,
 
     private static boolean isCopied(String key) {
         Setting<?> setting = SettingTable.ofTopics().get(key);
-        return setting != null && SECTIONS.contains(setting.section()) && !key.equals(SettingTable.FLUSH_MODE.topicKey());
+        return setting != null
+                && SECTIONS.contains(setting.section())
+                && !key.equals(SettingTable.FLUSH_MODE.topicKey());
     }
 
     /** The change that gives a topic these settings; empty if it has them. */
@@ -60,6 +62,9 @@ public record CopiedSettings(SortedMap<String, String> values, SortedMap<String,
 
     /** Empty if nothing was refused. */
     public String note() {
-        return refused.isEmpty() ? "" : "not copied, because this cluster does not allow the value: " + TopicRules.abbreviate(refused.toString());
+        return refused.isEmpty()
+                ? ""
+                : "not copied, because this cluster does not allow the value: "
+                        + TopicRules.abbreviate(refused.toString());
     }
 }

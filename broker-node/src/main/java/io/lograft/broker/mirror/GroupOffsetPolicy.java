@@ -45,7 +45,8 @@ public final class GroupOffsetPolicy {
     public Map<TopicPartition, Position> commits(
             String group, Map<TopicPartition, Position> due, Map<TopicPartition, Long> here) {
         Map<TopicPartition, Position> commits = new TreeMap<>(due);
-        commits.entrySet().removeIf(entry -> !replaces(entry.getValue(), last(group, entry.getKey()), here.get(entry.getKey())));
+        commits.entrySet()
+                .removeIf(entry -> !replaces(entry.getValue(), last(group, entry.getKey()), here.get(entry.getKey())));
         return commits;
     }
 

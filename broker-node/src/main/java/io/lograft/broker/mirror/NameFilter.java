@@ -26,7 +26,12 @@ public final class NameFilter {
     }
 
     private static List<Pattern> compiled(List<String> patterns) {
-        if (patterns.size() > PATTERNS_MAX || patterns.stream().mapToLong(String::length).sum() > CHARS_MAX || patterns.stream().mapToLong(pattern -> ExpandedLength.of(pattern, CHARS_MAX)).sum() > CHARS_MAX) {
+        if (patterns.size() > PATTERNS_MAX
+                || patterns.stream().mapToLong(String::length).sum() > CHARS_MAX
+                || patterns.stream()
+                                .mapToLong(pattern -> ExpandedLength.of(pattern, CHARS_MAX))
+                                .sum()
+                        > CHARS_MAX) {
             throw new MirrorException(
                     ErrorCode.INVALID_REQUEST,
                     "a mirror takes at most " + PATTERNS_MAX + " patterns of each kind, with " + CHARS_MAX
@@ -41,7 +46,8 @@ public final class NameFilter {
         } catch (PatternSyntaxException wrong) {
             throw new MirrorException(
                     ErrorCode.INVALID_REQUEST,
-                    "'" + TopicRules.abbreviate(pattern) + "' is not a regular expression such as 'orders.*': " + wrong.getDescription());
+                    "'" + TopicRules.abbreviate(pattern) + "' is not a regular expression such as 'orders.*': "
+                            + wrong.getDescription());
         }
     }
 

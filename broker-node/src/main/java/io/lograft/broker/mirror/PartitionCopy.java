@@ -154,7 +154,8 @@ public final class PartitionCopy {
             case SourceAnswer.Unavailable(String reason) -> interrupt(reason, nowMs);
             case SourceAnswer.Diverged(long end) ->
                 doubt(
-                        "the source has lost records: it was truncated to offset " + end + ", and the copy ends at " + nextOffset,
+                        "the source has lost records: it was truncated to offset " + end + ", and the copy ends at "
+                                + nextOffset,
                         nowMs,
                         effects);
             case SourceAnswer.OutOfRange(long start) -> outOfRange(start, nowMs, effects);
@@ -168,18 +169,26 @@ public final class PartitionCopy {
             // What the source has deleted cannot be compared.
             checkedUpTo(sourceStart);
         } else if (sourceStart - nextOffset > SourceBatches.GAP_MAX) {
-            fail("the source's log starts at offset " + sourceStart + ", which is too far ahead to be filled up to", effects);
+            fail(
+                    "the source's log starts at offset " + sourceStart + ", which is too far ahead to be filled up to",
+                    effects);
         } else if (sourceStart > nextOffset) {
             skipTo(sourceStart, effects);
         } else {
-            doubt("the source has lost records: its log ends before offset " + nextOffset + ", where the copy ends", nowMs, effects);
+            doubt(
+                    "the source has lost records: its log ends before offset " + nextOffset + ", where the copy ends",
+                    nowMs,
+                    effects);
         }
     }
 
     private void check(SourceAnswer.Records answer, long nowMs, List<CopyEffect> effects) {
         if (isProbing) {
             // The log is long enough. A new leader learns only after a while how much of it is committed.
-            interrupt("the source has committed only up to offset " + answer.lastStableOffset() + ", and the copy ends at " + nextOffset, nowMs);
+            interrupt(
+                    "the source has committed only up to offset " + answer.lastStableOffset()
+                            + ", and the copy ends at " + nextOffset,
+                    nowMs);
             return;
         }
         SourceBatches batches = new SourceBatches(answer, checkedOffset);
@@ -191,7 +200,8 @@ public final class PartitionCopy {
         }
         RecordMatch.Scope scope =
                 new RecordMatch.Scope(checkedOffset, Math.min(nextOffset, batches.nextOffset()), opened.isCompacted());
-        Optional<String> difference = RecordMatch.of(opened.tail().batches(), batches.visible(), scope).difference();
+        Optional<String> difference = RecordMatch.of(opened.tail().batches(), batches.visible(), scope)
+                .difference();
         if (difference.isPresent()) {
             fail("the source has lost records, or was replaced: " + difference.get(), effects);
         } else {

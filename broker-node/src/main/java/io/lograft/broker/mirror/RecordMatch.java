@@ -41,7 +41,10 @@ public record RecordMatch(long equalCount, long unmatchedCount, Optional<String>
                 here.advance();
             } else {
                 if (!scope.isCompacted()) {
-                    return differs(equal, unmatched, "the source has a record at offset " + offset + ", and the copy has none");
+                    return differs(
+                            equal,
+                            unmatched,
+                            "the source has a record at offset " + offset + ", and the copy has none");
                 }
                 unmatched++;
                 there.advance();

@@ -53,7 +53,8 @@ public final class SourceBatches {
             return;
         }
         // In a log that was upgraded, batches follow the messages. The next read gets those.
-        LegacyConverter.Converted converted = new LegacyConverter(LEGACY_BATCH_BYTES, 0).convert(bytes.limit(legacyEnd));
+        LegacyConverter.Converted converted =
+                new LegacyConverter(LEGACY_BATCH_BYTES, 0).convert(bytes.limit(legacyEnd));
         takeAll(converted.batches());
         lastEpoch = -1;
         fault = fault.or(() -> converted.fault().map(BatchFault::message));

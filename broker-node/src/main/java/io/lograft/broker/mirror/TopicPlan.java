@@ -54,7 +54,8 @@ public sealed interface TopicPlan {
             return view.replacement(mirror, own.get(), name)
                     .<TopicPlan>map(Skip::new)
                     .orElseGet(() -> new Follow(
-                            present.get().partitions().size() < offer.topic().leaders().size(),
+                            present.get().partitions().size()
+                                    < offer.topic().leaders().size(),
                             settings.changeOf(present.get(), mirror),
                             settings));
         }
@@ -71,7 +72,8 @@ public sealed interface TopicPlan {
             return new Create(origin, settings);
         }
         return offer.link()
-                .filter(link -> !link.isReadOnly() && link.origin().topicId().equals(present.get().id()))
+                .filter(link -> !link.isReadOnly()
+                        && link.origin().topicId().equals(present.get().id()))
                 .<TopicPlan>map(link -> new Reverse(present.get().id(), origin, link.endOffsets()))
                 .orElseGet(() -> new Skip("a topic of this name exists here; delete it, and the mirror creates it"));
     }

@@ -44,11 +44,16 @@ public final class MirrorJson {
     }
 
     public static long topicCount(MirrorDescription mirror) {
-        return mirror.partitions().stream().map(copy -> copy.partition().topic()).distinct().count();
+        return mirror.partitions().stream()
+                .map(copy -> copy.partition().topic())
+                .distinct()
+                .count();
     }
 
     public static long failedCount(MirrorDescription mirror) {
-        return mirror.partitions().stream().filter(copy -> copy.state().equals("failed")).count();
+        return mirror.partitions().stream()
+                .filter(copy -> copy.state().equals("failed"))
+                .count();
     }
 
     public static Map<String, Object> of(MirrorAdmin.Ending ending) {
@@ -80,9 +85,12 @@ public final class MirrorJson {
                                 "keptOffsets", topic.keptOffsets(),
                                 "note", topic.note()))
                         .toList(),
-                "groups", plan.groups(),
-                "aclCount", plan.aclCount(),
-                "notes", plan.notes());
+                "groups",
+                plan.groups(),
+                "aclCount",
+                plan.aclCount(),
+                "notes",
+                plan.notes());
     }
 
     public static Map<String, Object> of(MirrorAdmin.Comparison comparison) {

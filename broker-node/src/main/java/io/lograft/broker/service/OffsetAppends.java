@@ -102,7 +102,8 @@ public final class OffsetAppends {
     /**
      * Appends sound batches that follow each other, even to a read-only topic. Calls from one thread keep their order.
      */
-    public static void appendChecked(PartitionRuntime partition, List<RecordBatch> batches, Terms terms, Consumer<Outcome> reply) {
+    public static void appendChecked(
+            PartitionRuntime partition, List<RecordBatch> batches, Terms terms, Consumer<Outcome> reply) {
         Replies replies = new Replies(batches.size(), batches.getLast().nextOffset(), reply);
         List<ProduceWork> works = new ArrayList<>();
         for (RecordBatch batch : batches) {

@@ -28,6 +28,7 @@ class MirrorFilesTest {
         for (String name : List.of("../other.properties", outside.toString(), "..", "absent")) {
             assertThatThrownBy(() -> files.read(name)).hasMessageContaining("mirror.config.dir");
         }
-        assertThatThrownBy(() -> new MirrorFiles(Optional.empty()).read("old.properties")).hasMessageContaining("Set mirror.config.dir");
+        assertThatThrownBy(() -> new MirrorFiles(Optional.empty()).read("old.properties"))
+                .hasMessageContaining("Set mirror.config.dir");
     }
 }

@@ -55,8 +55,10 @@ class GroupOffsetPolicyTest {
     }
 
     private Optional<Long> copy(long atSource, long end) {
-        Map<TopicPartition, Position> due = policy.due("g", Map.of(ORDERS, new Position(atSource, "")), Map.of(ORDERS, end), nowMs);
-        Optional<Long> commit = Optional.ofNullable(policy.commits("g", due, here).get(ORDERS)).map(Position::offset);
+        Map<TopicPartition, Position> due =
+                policy.due("g", Map.of(ORDERS, new Position(atSource, "")), Map.of(ORDERS, end), nowMs);
+        Optional<Long> commit =
+                Optional.ofNullable(policy.commits("g", due, here).get(ORDERS)).map(Position::offset);
         commit.ifPresent(offset -> here.put(ORDERS, offset));
         policy.done("g", due, nowMs);
         return commit;

@@ -48,7 +48,13 @@ final class ModelCopy {
     void read(int batchCount) {
         nowMs += 100;
         if (copy.needsOwnTail(nowMs)) {
-            OwnTail tail = OwnTail.find(start, end(), offset -> log.stream().filter(batch -> batch.nextOffset() > offset).findFirst().orElseThrow());
+            OwnTail tail = OwnTail.find(
+                    start,
+                    end(),
+                    offset -> log.stream()
+                            .filter(batch -> batch.nextOffset() > offset)
+                            .findFirst()
+                            .orElseThrow());
             on(new CopyEvent.Opened(tail, isCompacted, keepsRecords));
         }
         copy.nextRead().ifPresent(place -> {
@@ -98,7 +104,8 @@ final class ModelCopy {
         }
         for (RecordBatch batch : batches) {
             assertThat(batch.baseOffset()).isEqualTo(end());
-            assertThat(BatchValidator.forOtherLogs(Integer.MAX_VALUE).check(batch)).isEmpty();
+            assertThat(BatchValidator.forOtherLogs(Integer.MAX_VALUE).check(batch))
+                    .isEmpty();
             log.add(batch);
         }
         outcomes.add(new CopyEvent.Appended(end()));
@@ -124,7 +131,8 @@ final class ModelCopy {
         SortedMap<Long, String> values = new TreeMap<>();
         for (RecordBatch batch : log) {
             for (RecordCursor records = batch.records(); records.advance(); ) {
-                values.put(records.record().offset(), new String(records.record().value(), StandardCharsets.UTF_8));
+                values.put(
+                        records.record().offset(), new String(records.record().value(), StandardCharsets.UTF_8));
             }
         }
         return values.tailMap(start);

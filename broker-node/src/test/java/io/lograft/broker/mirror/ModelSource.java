@@ -42,7 +42,8 @@ final class ModelSource {
         openOffset = openOffset < 0 ? end : openOffset;
         append(
                 count,
-                BatchOptions.idempotent(Compression.NONE, PRODUCER, (short) 0, 0).withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE),
+                BatchOptions.idempotent(Compression.NONE, PRODUCER, (short) 0, 0)
+                        .withFlags(BatchHeader.TRANSACTIONAL_ATTRIBUTE),
                 open);
     }
 
@@ -79,7 +80,9 @@ final class ModelSource {
     /** Removes a plain batch, as compaction does. It never takes the last one below the stable offset. */
     void compact(Random random) {
         int index = random.nextInt(Math.max(1, log.size()));
-        if (index + 1 < log.size() && log.get(index + 1).nextOffset() <= stableOffset() && !log.get(index).header().isTransactional()) {
+        if (index + 1 < log.size()
+                && log.get(index + 1).nextOffset() <= stableOffset()
+                && !log.get(index).header().isTransactional()) {
             RecordBatch removed = log.remove(index);
             visible.subMap(removed.baseOffset(), removed.nextOffset()).clear();
         }
@@ -120,7 +123,8 @@ final class ModelSource {
                 .filter(batch -> batch.nextOffset() > place.offset() && batch.baseOffset() < stableOffset())
                 .limit(batchCount + 1L)
                 .toList();
-        ByteBuffer bytes = ByteBuffer.allocate(batches.stream().mapToInt(RecordBatch::sizeBytes).sum());
+        ByteBuffer bytes = ByteBuffer.allocate(
+                batches.stream().mapToInt(RecordBatch::sizeBytes).sum());
         batches.forEach(batch -> bytes.put(batch.bytes()));
         bytes.limit(bytes.position() - (batches.size() > batchCount ? 5 : 0)).rewind();
         List<SourceAnswer.Aborted> aborted = abortedFirstToMarker.entrySet().stream()

@@ -48,8 +48,12 @@ class PartitionCopyTest {
             assertThat(copied.failures).as(run).isEmpty();
             assertThat(copied.end()).as(run).isEqualTo(written.stableOffset());
             assertThat(copied.start()).as(run).isEqualTo(written.start());
-            assertThat(copied.visible().entrySet().containsAll(written.visible().entrySet())).as(run).isTrue();
-            assertThat(ever.entrySet().containsAll(copied.visible().entrySet())).as(run).isTrue();
+            assertThat(copied.visible().entrySet().containsAll(written.visible().entrySet()))
+                    .as(run)
+                    .isTrue();
+            assertThat(ever.entrySet().containsAll(copied.visible().entrySet()))
+                    .as(run)
+                    .isTrue();
         }
     }
 
@@ -231,8 +235,15 @@ class PartitionCopyTest {
     @ParameterizedTest
     @ValueSource(bytes = {0, 1})
     void oldMessageFormatsAreConverted(byte magic) {
-        SimpleRecord[] messages = IntStream.range(0, 3).mapToObj(i -> new SimpleRecord(1_000, new byte[] {(byte) i})).toArray(SimpleRecord[]::new);
-        ByteBuffer set = MemoryRecords.withRecords(magic, 40, org.apache.kafka.common.compress.Compression.gzip().build(), messages).buffer();
+        SimpleRecord[] messages = IntStream.range(0, 3)
+                .mapToObj(i -> new SimpleRecord(1_000, new byte[] {(byte) i}))
+                .toArray(SimpleRecord[]::new);
+        ByteBuffer set = MemoryRecords.withRecords(
+                        magic,
+                        40,
+                        org.apache.kafka.common.compress.Compression.gzip().build(),
+                        messages)
+                .buffer();
 
         SourceBatches batches = new SourceBatches(new SourceAnswer.Records(set, List.of(), 0, 43), 41);
 

@@ -8,6 +8,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchReader;
+import io.lograft.record.ChunkBuilder;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import io.lograft.record.ChunkBuilder;
 
 /** Writes the missing records of one partition. For one thread. */
 final class PartitionImport {

@@ -29,34 +29,58 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  lograft mirror create old --from kafka-1:9092 --topic 'orders.*'"})
 final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
-    @Option(names = "--from", required = true, paramLabel = "HOST:PORT", description = "Brokers of the source that speak Kafka's protocol, with commas between.")
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "Brokers of the source that speak Kafka's protocol, with commas between.")
     private String source;
 
-    @Option(names = "--from-config", paramLabel = "FILE", description = "The name of a client.properties for TLS and SASL, in mirror.config.dir on every broker.")
+    @Option(
+            names = "--from-config",
+            paramLabel = "FILE",
+            description = "The name of a client.properties for TLS and SASL, in mirror.config.dir on every broker.")
     private String configFile = "";
 
-    @Option(names = "--topic", paramLabel = "PATTERN", description = "Copy these topics; may be repeated. Default: all.")
+    @Option(
+            names = "--topic",
+            paramLabel = "PATTERN",
+            description = "Copy these topics; may be repeated. Default: all.")
     private List<String> topics = List.of();
 
     @Option(names = "--exclude", paramLabel = "PATTERN", description = "Do not copy these topics; may be repeated.")
     private List<String> excluded = List.of();
 
-    @Option(names = "--group", paramLabel = "PATTERN", description = "Copy the offsets of these groups; may be repeated. Default: all.")
+    @Option(
+            names = "--group",
+            paramLabel = "PATTERN",
+            description = "Copy the offsets of these groups; may be repeated. Default: all.")
     private List<String> groups = List.of();
 
-    @Option(names = "--throttle", paramLabel = "BYTES", description = "The bytes per second that each broker fetches at most. Default: no limit.")
+    @Option(
+            names = "--throttle",
+            paramLabel = "BYTES",
+            description = "The bytes per second that each broker fetches at most. Default: no limit.")
     private long throttle;
 
-    @Option(names = "--keep", description = "Apply the topics' retention here, and do not follow the source's deletions.")
+    @Option(
+            names = "--keep",
+            description = "Apply the topics' retention here, and do not follow the source's deletions.")
     private boolean keeps;
 
     @Option(names = "--acls", description = "Also copy the ACLs of topics, groups and transactional ids, once.")
     private boolean copiesAcls;
 
-    @Option(names = "--reverse", description = "The way back: take over the topics that the source has mirrored from this cluster.")
+    @Option(
+            names = "--reverse",
+            description = "The way back: take over the topics that the source has mirrored from this cluster.")
     private boolean isReverse;
 
-    @Option(names = "--save", paramLabel = "FILE", description = "With --reverse, a new file for the records that never reached the source. Default: NAME-unmirrored.jsonl.")
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            description =
+                    "With --reverse, a new file for the records that never reached the source. Default: NAME-unmirrored.jsonl.")
     private Path saveFile;
 
     @Option(names = "--dry-run", description = "Ask the source, show what would be copied, and change nothing.")
@@ -68,7 +92,8 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
         NewMirror mirror = mirror();
         List<String> notes = new ArrayList<>();
         if (isReverse) {
-            WayBack wayBack = new WayBack(cluster, mirrors.plan(mirror), saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
+            WayBack wayBack = new WayBack(
+                    cluster, mirrors.plan(mirror), saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
             notes.addAll(isDryRun ? wayBack.preview() : wayBack.prepare());
         }
         MirrorPlan made = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
@@ -89,7 +114,8 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
                     }
                 });
         try {
-            return new NewMirror(name, source.replace(" ", ""), configFile, topics, excluded, groups, throttle, features);
+            return new NewMirror(
+                    name, source.replace(" ", ""), configFile, topics, excluded, groups, throttle, features);
         } catch (IllegalArgumentException wrong) {
             throw wrongUsage(wrong.getMessage());
         }
@@ -99,9 +125,12 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
         Table table = new Table("TOPIC", "PARTITIONS", "ACTION", "NOTE");
         plan.topics().forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.action(), topic.note()));
         out.print(table);
-        long count = plan.topics().stream().filter(topic -> !topic.action().equals("skip")).count();
+        long count = plan.topics().stream()
+                .filter(topic -> !topic.action().equals("skip"))
+                .count();
         out.println((isDryRun ? "would create" : "created") + " mirror " + name + " with " + Amount.of(count, "topic")
-                + (copiesAcls ? ", " + Amount.of(plan.aclCount(), "ACL") : "") + " and " + Amount.of(plan.groups().size(), "group"));
+                + (copiesAcls ? ", " + Amount.of(plan.aclCount(), "ACL") : "") + " and "
+                + Amount.of(plan.groups().size(), "group"));
         MirrorTables.printNotes(out, plan.notes());
     }
 }

@@ -49,12 +49,16 @@ public final class MirrorCommand extends NounCommand {
     }
 
     /** {@code mirror list}. */
-    @Command(name = "list", description = "List the mirrors with their lag.", footer = {"", "Example:", "  lograft mirror list"})
+    @Command(
+            name = "list",
+            description = "List the mirrors with their lag.",
+            footer = {"", "Example:", "  lograft mirror list"})
     static final class ListMirrors extends ClusterVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             List<MirrorDescription> all = cluster.admin().mirrors().list();
-            Table table = new Table("MIRROR", "SOURCE", "STATE", "TOPICS", "GROUPS", "LAG", "LAG-SECONDS", "FAILED-PARTITIONS");
+            Table table = new Table(
+                    "MIRROR", "SOURCE", "STATE", "TOPICS", "GROUPS", "LAG", "LAG-SECONDS", "FAILED-PARTITIONS");
             all.forEach(mirror -> table.row(
                     mirror.name(),
                     mirror.options().source(),
@@ -79,8 +83,9 @@ public final class MirrorCommand extends NounCommand {
             MirrorDescription mirror = cluster.admin().mirrors().describe(name);
             return Result.of(MirrorJson.of(mirror), out -> {
                 out.println("mirror " + name + " from " + mirror.options().source() + ": " + mirror.state());
-                mirror.offsetsAge().ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
-                        + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));
+                mirror.offsetsAge()
+                        .ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
+                                + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));
                 out.print(MirrorTables.partitions(mirror.partitions()));
                 MirrorTables.printNotes(out, mirror.notes());
             });
@@ -108,14 +113,24 @@ public final class MirrorCommand extends NounCommand {
                     .toList();
             for (String topic : topics) {
                 if (partitions.stream().noneMatch(partition -> partition.topic().equals(topic))) {
-                    throw new LograftException(ErrorCode.UNKNOWN_TOPIC, "mirror " + name + " has no topic '" + topic + "'");
+                    throw new LograftException(
+                            ErrorCode.UNKNOWN_TOPIC, "mirror " + name + " has no topic '" + topic + "'");
                 }
             }
-            List<MirrorAdmin.Comparison> all = partitions.stream().map(partition -> mirrors.verify(name, partition)).toList();
+            List<MirrorAdmin.Comparison> all = partitions.stream()
+                    .map(partition -> mirrors.verify(name, partition))
+                    .toList();
             Table table = new Table("TOPIC", "PARTITION", "EQUAL", "ON-ONE-SIDE", "RESULT");
             all.forEach(one -> table.row(
-                    one.partition().topic(), one.partition().partition(), one.equalRecords(), one.unmatchedRecords(), one.difference().orElse("same")));
-            List<TopicPartition> differing = all.stream().filter(one -> one.difference().isPresent()).map(MirrorAdmin.Comparison::partition).toList();
+                    one.partition().topic(),
+                    one.partition().partition(),
+                    one.equalRecords(),
+                    one.unmatchedRecords(),
+                    one.difference().orElse("same")));
+            List<TopicPartition> differing = all.stream()
+                    .filter(one -> one.difference().isPresent())
+                    .map(MirrorAdmin.Comparison::partition)
+                    .toList();
             return Result.of(all.stream().map(MirrorJson::of).toList(), table).then(() -> {
                 if (!differing.isEmpty()) {
                     throw new CliFailure("DIFFERENT", "the source has other records in " + Amount.some(differing));
@@ -125,7 +140,10 @@ public final class MirrorCommand extends NounCommand {
     }
 
     /** {@code mirror pause}. */
-    @Command(name = "pause", description = "Stop copying. The topics stay read-only.", footer = {"", "Example:", "  lograft mirror pause old"})
+    @Command(
+            name = "pause",
+            description = "Stop copying. The topics stay read-only.",
+            footer = {"", "Example:", "  lograft mirror pause old"})
     static final class PauseMirror extends MirrorVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
@@ -135,7 +153,10 @@ public final class MirrorCommand extends NounCommand {
     }
 
     /** {@code mirror resume}. */
-    @Command(name = "resume", description = "Continue copying, and check failed partitions again.", footer = {"", "Example:", "  lograft mirror resume old"})
+    @Command(
+            name = "resume",
+            description = "Continue copying, and check failed partitions again.",
+            footer = {"", "Example:", "  lograft mirror resume old"})
     static final class ResumeMirror extends MirrorVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
@@ -146,7 +167,10 @@ public final class MirrorCommand extends NounCommand {
 
     /** A verb that makes topics writable. */
     abstract static class EndingVerb extends MirrorVerb {
-        @Option(names = "--topic", paramLabel = "NAME", description = "Only this topic; may be repeated. Default: all, and the mirror ends.")
+        @Option(
+                names = "--topic",
+                paramLabel = "NAME",
+                description = "Only this topic; may be repeated. Default: all, and the mirror ends.")
         List<String> topics = List.of();
 
         @Option(names = "--wait", paramLabel = "SECONDS", description = "Give up after this time. Default: 60.")
@@ -198,7 +222,10 @@ public final class MirrorCommand extends NounCommand {
     }
 
     /** {@code mirror delete}. */
-    @Command(name = "delete", description = "Delete a mirror that has no read-only topics. It deletes no topic.", footer = {"", "Example:", "  lograft mirror delete old"})
+    @Command(
+            name = "delete",
+            description = "Delete a mirror that has no read-only topics. It deletes no topic.",
+            footer = {"", "Example:", "  lograft mirror delete old"})
     static final class DeleteMirror extends MirrorVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {

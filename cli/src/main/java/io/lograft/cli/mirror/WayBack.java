@@ -48,7 +48,9 @@ final class WayBack {
     WayBack(Lograft cluster, MirrorPlan plan, Path file) {
         this.cluster = cluster;
         this.admin = cluster.admin();
-        this.topics = plan.topics().stream().filter(topic -> topic.action().equals("reverse")).toList();
+        this.topics = plan.topics().stream()
+                .filter(topic -> topic.action().equals("reverse"))
+                .toList();
         this.file = file;
     }
 
@@ -57,7 +59,12 @@ final class WayBack {
         SortedMap<TopicPartition, Rest> rests = rests();
         return rests.isEmpty()
                 ? List.of()
-                : List.of("would save the records of " + Amount.of(rests.values().stream().mapToLong(rest -> rest.endOffset() - rest.fromOffset()).sum(), "offset")
+                : List.of("would save the records of "
+                        + Amount.of(
+                                rests.values().stream()
+                                        .mapToLong(rest -> rest.endOffset() - rest.fromOffset())
+                                        .sum(),
+                                "offset")
                         + " to " + file + ", delete " + Amount.some(names(rests)) + " here, and copy them again");
     }
 
@@ -72,7 +79,9 @@ final class WayBack {
         // A leader learns a moment later that its topic is read-only, and the markers of transactions still arrive.
         if (!rests().equals(rests)) {
             Files.delete(file);
-            throw new CliFailure("STILL_WRITTEN", "records or transaction markers arrived while the topics were saved; run the command again");
+            throw new CliFailure(
+                    "STILL_WRITTEN",
+                    "records or transaction markers arrived while the topics were saved; run the command again");
         }
         names(rests).forEach(admin::deleteTopic);
         return List.of("saved " + Amount.of(count, "record") + " that the source lacks to " + file + ". "
@@ -86,10 +95,15 @@ final class WayBack {
             if (count > topic.partitionCount()) {
                 throw new LograftException(
                         ErrorCode.UNSAFE_CHANGE,
-                        "topic " + topic.name() + " has " + count + " partitions here, and " + topic.partitionCount() + " at the source; add partitions there first");
+                        "topic " + topic.name() + " has " + count + " partitions here, and " + topic.partitionCount()
+                                + " at the source; add partitions there first");
             }
             for (int number = 0; number < count; number++) {
-                kept.put(new TopicPartition(topic.name(), number), number < topic.keptOffsets().size() ? topic.keptOffsets().get(number) : 0);
+                kept.put(
+                        new TopicPartition(topic.name(), number),
+                        number < topic.keptOffsets().size()
+                                ? topic.keptOffsets().get(number)
+                                : 0);
             }
         }
         SortedMap<TopicPartition, Rest> rests = new TreeMap<>();
@@ -113,7 +127,9 @@ final class WayBack {
         admin.endOffsets(rests.keySet(), Isolation.COMMITTED).forEach((partition, stable) -> {
             if (stable < rests.get(partition).endOffset()) {
                 throw new LograftException(
-                        ErrorCode.UNSAFE_CHANGE, "a transaction is open in " + partition + "; abort it, or wait for its timeout (lograft transaction list --open)");
+                        ErrorCode.UNSAFE_CHANGE,
+                        "a transaction is open in " + partition
+                                + "; abort it, or wait for its timeout (lograft transaction list --open)");
             }
         });
         long count = 0;
@@ -131,10 +147,13 @@ final class WayBack {
         return count;
     }
 
-    private static long copy(Consumer consumer, TopicPartition partition, long endOffset, Writer out) throws IOException {
+    private static long copy(Consumer consumer, TopicPartition partition, long endOffset, Writer out)
+            throws IOException {
         long count = 0;
         long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        for (long position = consumer.position(partition); position < endOffset; position = consumer.position(partition)) {
+        for (long position = consumer.position(partition);
+                position < endOffset;
+                position = consumer.position(partition)) {
             for (ConsumerRecord record : consumer.poll(POLL)) {
                 out.write(Json.write(RecordFormat.json(record)) + "\n");
                 count++;
@@ -142,7 +161,9 @@ final class WayBack {
             if (consumer.position(partition) > position) {
                 deadlineNs = System.nanoTime() + PATIENCE.toNanos();
             } else if (System.nanoTime() > deadlineNs) {
-                throw new LograftException(ErrorCode.REQUEST_TIMED_OUT, "offset " + position + " of " + partition + " could not be read in time");
+                throw new LograftException(
+                        ErrorCode.REQUEST_TIMED_OUT,
+                        "offset " + position + " of " + partition + " could not be read in time");
             }
         }
         return count;

@@ -71,12 +71,20 @@ class KafkaMigrationTest {
         kafka = new RealKafka(directory.resolve("kafka"));
         kafka.start();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
-            Map<String, String> compacted = Map.of("cleanup.policy", "compact", "segment.ms", "1000", "min.cleanable.dirty.ratio", "0.01");
-            admin.createTopics(List.of(topic("payments", 3), topic("latest", 1).configs(compacted), topic("words", 2), topic("counts", 2))).all().get();
+            Map<String, String> compacted =
+                    Map.of("cleanup.policy", "compact", "segment.ms", "1000", "min.cleanable.dirty.ratio", "0.01");
+            admin.createTopics(List.of(
+                            topic("payments", 3),
+                            topic("latest", 1).configs(compacted),
+                            topic("words", 2),
+                            topic("counts", 2)))
+                    .all()
+                    .get();
             admin.createAcls(List.of(new AclBinding(
                             new ResourcePattern(ResourceType.TOPIC, "reports", PatternType.PREFIXED),
                             new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW))))
-                    .all().get();
+                    .all()
+                    .get();
         }
     }
 
@@ -97,10 +105,16 @@ class KafkaMigrationTest {
         Path files = Files.createDirectory(directory.resolve("files"));
         Files.writeString(files.resolve("old.properties"), kafka.clientProperties(RealKafka.PASSWORD));
         Files.writeString(files.resolve("wrong.properties"), kafka.clientProperties("not-the-password"));
-        brokers.start(directory.resolve("brokers"), Stream.concat(Stream.of(MirrorChecks.SETTINGS), Stream.of("mirror.config.dir=" + files)).toArray(String[]::new));
+        brokers.start(
+                directory.resolve("brokers"),
+                Stream.concat(Stream.of(MirrorChecks.SETTINGS), Stream.of("mirror.config.dir=" + files))
+                        .toArray(String[]::new));
         String create = "mirror create old --from " + kafka.secureAddress() + " --from-config ";
-        assertThat(lograft(brokers, create + "wrong.properties").err()).contains("signing in").doesNotContain("not-the-password");
-        assertThat(lograft(brokers, create + "old.properties --acls --dry-run").orFail()).contains("1 ACL", "User:alice");
+        assertThat(lograft(brokers, create + "wrong.properties").err())
+                .contains("signing in")
+                .doesNotContain("not-the-password");
+        assertThat(lograft(brokers, create + "old.properties --acls --dry-run").orFail())
+                .contains("1 ACL", "User:alice");
         Deque<String> guide = commandsOfTheGuide();
         Map<TopicPartition, OffsetAndMetadata> billing;
         Map<TopicPartition, OffsetAndMetadata> shipping;
@@ -111,7 +125,11 @@ class KafkaMigrationTest {
             followUpTo(guide, "mirror describe");
             load.awaitRounds(10);
             billing = readAndCommit("billing");
-            List<Integer> leader = List.of(cluster.admin().describeTopic("payments").partitions().getFirst().leader());
+            List<Integer> leader = List.of(cluster.admin()
+                    .describeTopic("payments")
+                    .partitions()
+                    .getFirst()
+                    .leader());
             brokers.kill(leader);
             load.awaitRounds(20);
             kafka.kill();
@@ -120,15 +138,25 @@ class KafkaMigrationTest {
             load.awaitRounds(20);
             shipping = readAndCommit("shipping");
             load.awaitRounds(3);
-            Eventually.holds(PATIENCE, "the group is here", () -> !cluster.admin().groups().committed("billing").isEmpty());
-            awaitMirror(cluster, "old", "all is mirrored", mirror -> mirror.partitions().stream().allMatch(copy -> copy.state().equals("mirroring")));
+            Eventually.holds(
+                    PATIENCE,
+                    "the group is here",
+                    () -> !cluster.admin().groups().committed("billing").isEmpty());
+            awaitMirror(
+                    cluster,
+                    "old",
+                    "all is mirrored",
+                    mirror -> mirror.partitions().stream()
+                            .allMatch(copy -> copy.state().equals("mirroring")));
             anOpenTransactionPreventsThePromotion();
             followUpTo(guide, "mirror promote");
         }
         followUpTo(guide, "nothing");
 
         List<MirrorChecks.Seen> payments = records(kafka.address(), "payments");
-        assertThat(records(brokers.kafkaBootstrap(), "payments")).hasSizeGreaterThan(300).isEqualTo(payments);
+        assertThat(records(brokers.kafkaBootstrap(), "payments"))
+                .hasSizeGreaterThan(300)
+                .isEqualTo(payments);
         assertThat(lastOfEachKey(brokers.kafkaBootstrap())).hasSize(25).isEqualTo(lastOfEachKey(kafka.address()));
         assertThat(lograft(brokers, "topic describe payments").orFail()).contains("2592000000");
         goesOn("billing", billing, payments);
@@ -150,21 +178,28 @@ class KafkaMigrationTest {
     }
 
     private void anOpenTransactionPreventsThePromotion() throws Exception {
-        try (KafkaProducer<String, String> producer = MirrorChecks.producer(kafka.address(), Map.of("transactional.id", "open"))) {
+        try (KafkaProducer<String, String> producer =
+                MirrorChecks.producer(kafka.address(), Map.of("transactional.id", "open"))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("payments", "k", "never committed")).get();
-            assertThat(lograft(brokers, "mirror promote old --wait 3").err()).contains("no topic of mirror old was made writable");
+            producer.send(new ProducerRecord<>("payments", "k", "never committed"))
+                    .get();
+            assertThat(lograft(brokers, "mirror promote old --wait 3").err())
+                    .contains("no topic of mirror old was made writable");
             producer.abortTransaction();
         }
     }
 
     private Deque<String> commandsOfTheGuide() throws IOException {
-        Deque<String> commands = Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```").matcher(Files.readString(GUIDE)).results()
+        Deque<String> commands = Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```")
+                .matcher(Files.readString(GUIDE))
+                .results()
                 .flatMap(block -> block.group(1).lines())
                 .map(line -> line.strip().replace("bin/lograft ", "").replace("kafka-1:9093", kafka.secureAddress()))
                 .collect(Collectors.toCollection(ArrayDeque::new));
-        assertThat(commands).anyMatch(line -> line.startsWith("mirror verify")).anyMatch(line -> line.startsWith("mirror promote"));
+        assertThat(commands)
+                .anyMatch(line -> line.startsWith("mirror verify"))
+                .anyMatch(line -> line.startsWith("mirror promote"));
         return commands;
     }
 
@@ -175,7 +210,8 @@ class KafkaMigrationTest {
     }
 
     private Map<TopicPartition, OffsetAndMetadata> readAndCommit(String group) {
-        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(kafka.address(), Map.of("group.id", group, "auto.offset.reset", "earliest"))) {
+        try (KafkaConsumer<String, String> consumer =
+                MirrorChecks.consumer(kafka.address(), Map.of("group.id", group, "auto.offset.reset", "earliest"))) {
             consumer.assign(payments());
             assertThat(MirrorChecks.rest(consumer)).isNotEmpty();
             consumer.commitSync();
@@ -184,38 +220,63 @@ class KafkaMigrationTest {
     }
 
     private void goesOn(String group, Map<TopicPartition, OffsetAndMetadata> committed, List<MirrorChecks.Seen> all) {
-        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
+        try (KafkaConsumer<String, String> consumer =
+                MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
             consumer.assign(payments());
             assertThat(MirrorChecks.rest(consumer))
                     .isNotEmpty()
-                    .isEqualTo(all.stream().filter(one -> one.offset() >= committed.get(new TopicPartition("payments", one.partition())).offset()).toList());
+                    .isEqualTo(all.stream()
+                            .filter(one -> one.offset()
+                                    >= committed
+                                            .get(new TopicPartition("payments", one.partition()))
+                                            .offset())
+                            .toList());
         }
     }
 
     private static Set<TopicPartition> payments() {
-        return IntStream.range(0, 3).mapToObj(number -> new TopicPartition("payments", number)).collect(Collectors.toSet());
+        return IntStream.range(0, 3)
+                .mapToObj(number -> new TopicPartition("payments", number))
+                .collect(Collectors.toSet());
     }
 
     private static Map<String, MirrorChecks.Seen> lastOfEachKey(String address) {
-        return records(address, "latest").stream().collect(Collectors.toMap(MirrorChecks.Seen::key, Function.identity(), (first, second) -> second));
+        return records(address, "latest").stream()
+                .collect(Collectors.toMap(MirrorChecks.Seen::key, Function.identity(), (first, second) -> second));
     }
 
     /** Writes more words, and runs the application until each key has had each count once. */
     private void count(String address, String[] command, String state, int round) throws IOException {
         try (KafkaProducer<String, String> producer = MirrorChecks.producer(address, Map.of())) {
-            IntStream.range(0, STEP).forEach(i -> producer.send(new ProducerRecord<>("words", "k" + i % KEYS, "k" + i % KEYS)));
+            IntStream.range(0, STEP)
+                    .forEach(i -> producer.send(new ProducerRecord<>("words", "k" + i % KEYS, "k" + i % KEYS)));
         }
         Path stateDirectory = directory.resolve(state);
-        try (KilledProgram application = new KilledProgram(directory.resolve("printed-" + round), directory, command, address, "words", "counts", stateDirectory.toString())) {
-            Eventually.holds(PATIENCE, () -> "all is counted: " + application.tail(), () -> records(address, "counts").size() >= round * STEP);
+        try (KilledProgram application = new KilledProgram(
+                directory.resolve("printed-" + round),
+                directory,
+                command,
+                address,
+                "words",
+                "counts",
+                stateDirectory.toString())) {
+            Eventually.holds(
+                    PATIENCE,
+                    () -> "all is counted: " + application.tail(),
+                    () -> records(address, "counts").size() >= round * STEP);
             if (state.equals("checkpoints")) {
                 // A checkpoint that still names a transaction of the source cannot be restored elsewhere.
                 long taken = lastCheckpoint(stateDirectory);
-                Eventually.holds(PATIENCE, "a checkpoint without records", () -> lastCheckpoint(stateDirectory) > taken + 2 || round > 1);
+                Eventually.holds(
+                        PATIENCE,
+                        "a checkpoint without records",
+                        () -> lastCheckpoint(stateDirectory) > taken + 2 || round > 1);
             }
         }
         assertThat(records(address, "counts").stream().map(one -> one.key() + "=" + one.value()))
-                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, round * STEP).mapToObj(i -> "k" + i % KEYS + "=" + (i / KEYS + 1)).toList());
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, round * STEP)
+                        .mapToObj(i -> "k" + i % KEYS + "=" + (i / KEYS + 1))
+                        .toList());
     }
 
     /** Flink deletes old checkpoints meanwhile, so this looks at names only. */

@@ -5,6 +5,7 @@ import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorDescription;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
 import io.lograft.it.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import io.lograft.it.Operator;
 
 /** What the tests of mirrors ask of both clusters. Records are read with Kafka's client, which knows no mirror. */
 final class MirrorChecks {
@@ -42,13 +42,19 @@ final class MirrorChecks {
 
     static void awaitMirror(Lograft cluster, String name, String what, Predicate<MirrorDescription> condition) {
         MirrorAdmin mirrors = cluster.admin().mirrors();
-        Eventually.holds(PATIENCE, () -> what + ": " + mirrors.describe(name), () -> condition.test(mirrors.describe(name)));
+        Eventually.holds(
+                PATIENCE, () -> what + ": " + mirrors.describe(name), () -> condition.test(mirrors.describe(name)));
     }
 
     /** Waits until the copy of a partition ends at this offset. */
     static void awaitEnd(Lograft cluster, String name, String partition, long offset) {
-        awaitMirror(cluster, name, partition + " ends at " + offset, mirror -> mirror.partitions().stream()
-                .anyMatch(copy -> copy.partition().toString().equals(partition) && copy.endOffset().orElse(-1) == offset));
+        awaitMirror(
+                cluster,
+                name,
+                partition + " ends at " + offset,
+                mirror -> mirror.partitions().stream()
+                        .anyMatch(copy -> copy.partition().toString().equals(partition)
+                                && copy.endOffset().orElse(-1) == offset));
     }
 
     static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> settings) {
@@ -89,7 +95,8 @@ final class MirrorChecks {
         List<Seen> seen = new ArrayList<>();
         Eventually.holds(PATIENCE, "the consumer reaches " + ends, () -> {
             consumer.poll(Duration.ofMillis(100))
-                    .forEach(one -> seen.add(new Seen(one.partition(), one.offset(), one.timestamp(), one.key(), one.value())));
+                    .forEach(one ->
+                            seen.add(new Seen(one.partition(), one.offset(), one.timestamp(), one.key(), one.value())));
             return ends.keySet().stream().allMatch(partition -> consumer.position(partition) >= ends.get(partition));
         });
         seen.sort(Comparator.comparingInt(Seen::partition).thenComparingLong(Seen::offset));

@@ -27,9 +27,26 @@ final class RealKafka implements AutoCloseable {
 
     RealKafka(Path directory) throws IOException, InterruptedException {
         this.directory = Files.createDirectories(directory);
-        Shell.inRoot().with("PEER_HOME", HOME.toString()).run(Duration.ofMinutes(5), "bench/kafka/setup.sh").orFail();
-        Shell.inRoot().run(MirrorChecks.PATIENCE, JDK.resolve("keytool").toString(), "-genkeypair", "-keyalg", "EC", "-dname", "CN=kafka",
-                "-ext", "san=ip:127.0.0.1", "-storepass", PASSWORD, "-keystore", keys()).orFail();
+        Shell.inRoot()
+                .with("PEER_HOME", HOME.toString())
+                .run(Duration.ofMinutes(5), "bench/kafka/setup.sh")
+                .orFail();
+        Shell.inRoot()
+                .run(
+                        MirrorChecks.PATIENCE,
+                        JDK.resolve("keytool").toString(),
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=kafka",
+                        "-ext",
+                        "san=ip:127.0.0.1",
+                        "-storepass",
+                        PASSWORD,
+                        "-keystore",
+                        keys())
+                .orFail();
         Files.writeString(directory.resolve("server.properties"), """
                 process.roles=broker,controller
                 node.id=1
@@ -56,14 +73,25 @@ final class RealKafka implements AutoCloseable {
                 log.cleaner.dedupe.buffer.size=4194304
                 broker.session.timeout.ms=4000
                 broker.heartbeat.interval.ms=500
-                """.formatted(port, port + 1, port + 2, directory.resolve("data"), keys(), PASSWORD));
-        Shell.inRoot().run(MirrorChecks.PATIENCE, java("kafka.tools.StorageTool", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", settings())).orFail();
+                """.formatted(
+                        port, port + 1, port + 2, directory.resolve("data"), keys(), PASSWORD));
+        Shell.inRoot()
+                .run(
+                        MirrorChecks.PATIENCE,
+                        java("kafka.tools.StorageTool", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", settings()))
+                .orFail();
     }
 
     void start() throws IOException {
         Path log = directory.resolve("kafka.log");
-        process = new ProcessBuilder(java("kafka.Kafka", settings())).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        Eventually.holds(MirrorChecks.PATIENCE, "Kafka starts or ends", () -> !process.isAlive() || Files.readString(log).contains("Kafka Server started"));
+        process = new ProcessBuilder(java("kafka.Kafka", settings()))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        Eventually.holds(
+                MirrorChecks.PATIENCE,
+                "Kafka starts or ends",
+                () -> !process.isAlive() || Files.readString(log).contains("Kafka Server started"));
         assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     }
 
@@ -97,8 +125,14 @@ final class RealKafka implements AutoCloseable {
 
     private static String[] java(String... arguments) {
         return Stream.concat(
-                        Stream.of(JDK.resolve("java").toString(), "-Xmx400m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                                "-Dlog4j2.configurationFile=" + HOME.resolve("log4j2.xml"), "-cp", HOME.resolve("libs") + "/*"),
+                        Stream.of(
+                                JDK.resolve("java").toString(),
+                                "-Xmx400m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-Dlog4j2.configurationFile=" + HOME.resolve("log4j2.xml"),
+                                "-cp",
+                                HOME.resolve("libs") + "/*"),
                         Stream.of(arguments))
                 .toArray(String[]::new);
     }

@@ -22,7 +22,18 @@ final class SourceLoad implements AutoCloseable {
     SourceLoad(String address) {
         plain = MirrorChecks.producer(address, Map.of("compression.type", "lz4", "delivery.timeout.ms", "300000"));
         transactional = MirrorChecks.producer(
-                address, Map.of("transactional.id", "pay", "compression.type", "zstd", "max.block.ms", "300000", "transaction.timeout.ms", "300000", "delivery.timeout.ms", "300000"));
+                address,
+                Map.of(
+                        "transactional.id",
+                        "pay",
+                        "compression.type",
+                        "zstd",
+                        "max.block.ms",
+                        "300000",
+                        "transaction.timeout.ms",
+                        "300000",
+                        "delivery.timeout.ms",
+                        "300000"));
         transactional.initTransactions();
         writing = thread.scheduleWithFixedDelay(this::round, 0, 100, TimeUnit.MILLISECONDS);
     }
@@ -31,8 +42,8 @@ final class SourceLoad implements AutoCloseable {
         int round = rounds.get();
         transactional.beginTransaction();
         for (int i = 0; i < 10; i++) {
-            var unused = transactional.send(new ProducerRecord<>("payments", "k" + i, round + "/" + i));
-            var alsoUnused = plain.send(new ProducerRecord<>("latest", "k" + (round + i) % 25, round + "/" + i));
+            var _ = transactional.send(new ProducerRecord<>("payments", "k" + i, round + "/" + i));
+            var _ = plain.send(new ProducerRecord<>("latest", "k" + (round + i) % 25, round + "/" + i));
         }
         transactional.flush();
         if (round % 3 == 2) {

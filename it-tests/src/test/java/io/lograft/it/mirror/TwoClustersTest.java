@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,13 +32,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.Future;
 
 /** One Lograft mirrors another, takes over from it, and hands back. Each is a single broker. */
 @Tag("kafka")
 class TwoClustersTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS = new org.apache.kafka.common.TopicPartition("orders", 0);
+    private static final org.apache.kafka.common.TopicPartition KAFKA_ORDERS =
+            new org.apache.kafka.common.TopicPartition("orders", 0);
 
     @RegisterExtension
     final ClusterProcesses east = new ClusterProcesses(1).withKafka();
@@ -66,9 +67,13 @@ class TwoClustersTest {
                 Lograft cluster = Lograft.connect(west.bootstrap())) {
             old.admin().deleteRecords(Map.of(ORDERS, 3L));
             refusesWhatCannotWork();
-            assertThat(lograft(west, "mirror create old --from " + east.kafkaBootstrap()).orFail()).contains("1 topic and 1 group");
+            assertThat(lograft(west, "mirror create old --from " + east.kafkaBootstrap())
+                            .orFail())
+                    .contains("1 topic and 1 group");
             awaitEnd(cluster, "old", "orders-0", 14);
-            assertThat(lograft(east, "mirror create loop --from " + west.kafkaBootstrap()).err()).contains("circle");
+            assertThat(lograft(east, "mirror create loop --from " + west.kafkaBootstrap())
+                            .err())
+                    .contains("circle");
             isReadOnly(cluster);
             followsTheSource(old, cluster);
 
@@ -76,13 +81,19 @@ class TwoClustersTest {
             write(east, "orders", 2);
             assertThat(lograft(west, "mirror promote old").orFail()).containsPattern("orders +0 +promoted +16");
 
-            assertThat(records(west.kafkaBootstrap(), "orders")).hasSize(10).isEqualTo(records(east.kafkaBootstrap(), "orders"));
-            assertThat(resumed(west, "billing")).first().extracting(MirrorChecks.Seen::offset).isEqualTo(5L);
+            assertThat(records(west.kafkaBootstrap(), "orders"))
+                    .hasSize(10)
+                    .isEqualTo(records(east.kafkaBootstrap(), "orders"));
+            assertThat(resumed(west, "billing"))
+                    .first()
+                    .extracting(MirrorChecks.Seen::offset)
+                    .isEqualTo(5L);
             assertThatThrownBy(() -> write(east, "orders", 1)).hasCauseInstanceOf(PolicyViolationException.class);
             write(west, "orders", 4);
             lograft(west, "mirror delete old").orFail();
 
-            assertThat(lograft(east, "mirror create back --reverse --from " + west.kafkaBootstrap()).orFail())
+            assertThat(lograft(east, "mirror create back --reverse --from " + west.kafkaBootstrap())
+                            .orFail())
                     .containsPattern("orders +2 +reverse")
                     .doesNotContain("saved");
             awaitEnd(old, "back", "orders-0", 20);
@@ -94,19 +105,27 @@ class TwoClustersTest {
         String create = "mirror create old --from ";
         assertThat(lograft(west, create + west.kafkaBootstrap()).err()).contains("cannot mirror itself");
         assertThat(lograft(west, create + east.httpAddress(1) + "x").err()).contains("HOST:PORT");
-        assertThat(lograft(west, create + east.kafkaBootstrap() + " --topic (").err()).contains("regular expression");
-        assertThat(lograft(west, create + east.kafkaBootstrap() + " --from-config ../a").err()).contains("mirror.config.dir");
-        assertThat(lograft(west, create + east.kafkaBootstrap() + " --dry-run").orFail()).contains("would create");
+        assertThat(lograft(west, create + east.kafkaBootstrap() + " --topic (").err())
+                .contains("regular expression");
+        assertThat(lograft(west, create + east.kafkaBootstrap() + " --from-config ../a")
+                        .err())
+                .contains("mirror.config.dir");
+        assertThat(lograft(west, create + east.kafkaBootstrap() + " --dry-run").orFail())
+                .contains("would create");
         assertThat(lograft(west, "mirror describe old").err()).contains("UNKNOWN_MIRROR");
     }
 
     private void isReadOnly(Lograft cluster) {
-        assertThatThrownBy(() -> write(west, "orders", 1)).hasCauseInstanceOf(PolicyViolationException.class).hasMessageContaining("mirror promote old");
+        assertThatThrownBy(() -> write(west, "orders", 1))
+                .hasCauseInstanceOf(PolicyViolationException.class)
+                .hasMessageContaining("mirror promote old");
         try (Producer producer = cluster.producer()) {
-            assertThatThrownBy(() -> producer.send(io.lograft.client.ProducerRecord.of("orders", "a", "b")).join())
+            assertThatThrownBy(() -> producer.send(io.lograft.client.ProducerRecord.of("orders", "a", "b"))
+                            .join())
                     .hasMessageContaining("TOPIC_READ_ONLY");
         }
-        assertThatThrownBy(() -> cluster.admin().deleteRecords(Map.of(ORDERS, 5L))).hasMessageContaining("TOPIC_READ_ONLY");
+        assertThatThrownBy(() -> cluster.admin().deleteRecords(Map.of(ORDERS, 5L)))
+                .hasMessageContaining("TOPIC_READ_ONLY");
         assertThatThrownBy(() -> cluster.admin().addPartitions("orders", 5)).hasMessageContaining("TOPIC_READ_ONLY");
         assertThat(lograft(west, "mirror delete old").err()).contains("read-only topics: orders");
     }
@@ -116,9 +135,19 @@ class TwoClustersTest {
         old.admin().addPartitions("orders", 2);
         old.admin().alterTopic("orders", Map.of("retention.ms", "-1"), List.of());
         old.admin().createTopic(NewTopic.of("later"));
-        awaitMirror(cluster, "old", "three partitions", mirror -> mirror.partitions().size() == 3);
-        Eventually.holds(PATIENCE, "the setting and the log start follow", () ->
-                cluster.admin().describeTopic("orders").configs().get("retention.ms").equals("-1")
+        awaitMirror(
+                cluster,
+                "old",
+                "three partitions",
+                mirror -> mirror.partitions().size() == 3);
+        Eventually.holds(
+                PATIENCE,
+                "the setting and the log start follow",
+                () -> cluster.admin()
+                                .describeTopic("orders")
+                                .configs()
+                                .get("retention.ms")
+                                .equals("-1")
                         && cluster.admin().beginningOffsets(List.of(ORDERS)).get(ORDERS) == 3);
     }
 
@@ -133,26 +162,43 @@ class TwoClustersTest {
             awaitEnd(cluster, "old", "orders-0", 10);
             awaitEnd(cluster, "old", "recreated-0", 2);
             commit(east, "ahead", new OffsetAndMetadata(13));
-            Eventually.holds(PATIENCE, "the offset is clamped", () -> cluster.admin().groups().committed("ahead").equals(Map.of(ORDERS, 10L)));
+            Eventually.holds(
+                    PATIENCE,
+                    "the offset is clamped",
+                    () -> cluster.admin().groups().committed("ahead").equals(Map.of(ORDERS, 10L)));
             aRecreatedTopicFailsAndIsCopiedAgainOnRequest(cluster);
 
             lograft(west, "mirror pause old").orFail();
-            awaitMirror(cluster, "old", "all is stopped", mirror -> mirror.partitions().stream().allMatch(copy -> copy.state().equals("stopped")));
+            awaitMirror(
+                    cluster,
+                    "old",
+                    "all is stopped",
+                    mirror -> mirror.partitions().stream()
+                            .allMatch(copy -> copy.state().equals("stopped")));
             write(east, "orders", 3);
             east.kill(east.ids());
-            assertThat(lograft(west, "mirror failover old").orFail()).containsPattern("orders +0 +failed-over +10").contains("missing here");
+            assertThat(lograft(west, "mirror failover old").orFail())
+                    .containsPattern("orders +0 +failed-over +10")
+                    .contains("missing here");
             write(west, "orders", 5);
-            assertThat(resumed(west, "ahead")).extracting(MirrorChecks.Seen::offset).containsExactly(10L, 11L, 12L, 13L, 14L);
+            assertThat(resumed(west, "ahead"))
+                    .extracting(MirrorChecks.Seen::offset)
+                    .containsExactly(10L, 11L, 12L, 13L, 14L);
 
             east.restart(east.ids());
             assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +10 +0 +same");
             Path saved = directory.resolve("saved.jsonl");
-            assertThat(lograft(east, "mirror create back --reverse --save " + saved + " --from " + west.kafkaBootstrap()).orFail())
+            assertThat(lograft(
+                                    east,
+                                    "mirror create back --reverse --save " + saved + " --from " + west.kafkaBootstrap())
+                            .orFail())
                     .contains("saved 3 records");
             assertThat(Files.readAllLines(saved)).hasSize(3).first().asString().contains("\"offset\":10");
             awaitEnd(old, "back", "orders-0", 15);
             lograft(east, "mirror promote back").orFail();
-            assertThat(records(east.kafkaBootstrap(), "orders")).hasSize(15).isEqualTo(records(west.kafkaBootstrap(), "orders"));
+            assertThat(records(east.kafkaBootstrap(), "orders"))
+                    .hasSize(15)
+                    .isEqualTo(records(west.kafkaBootstrap(), "orders"));
             write(east, "recreated", 1);
         }
     }
@@ -161,8 +207,12 @@ class TwoClustersTest {
         lograft(east, "topic delete recreated").orFail();
         lograft(east, "topic create recreated").orFail();
         write(east, "recreated", 4);
-        Eventually.holds(PATIENCE, "the failure is an event", () -> lograft(west, "cluster events").out().contains("recreated-0 has failed"));
-        assertThat(lograft(west, "mirror describe old").orFail()).containsPattern("recreated +0 +failed +2 .*deleted and recreated");
+        Eventually.holds(
+                PATIENCE,
+                "the failure is an event",
+                () -> lograft(west, "cluster events").out().contains("recreated-0 has failed"));
+        assertThat(lograft(west, "mirror describe old").orFail())
+                .containsPattern("recreated +0 +failed +2 .*deleted and recreated");
         assertThat(lograft(west, "mirror promote old").err()).contains("recreated-0 has failed");
         assertThat(lograft(west, "mirror verify old").status()).isOne();
         lograft(west, "topic delete recreated").orFail();
@@ -171,7 +221,8 @@ class TwoClustersTest {
 
     /** Writes one batch to partition 0. */
     private static void write(ClusterProcesses brokers, String topic, int count) throws Exception {
-        try (KafkaProducer<String, String> producer = MirrorChecks.producer(brokers.kafkaBootstrap(), Map.of("linger.ms", "60000"))) {
+        try (KafkaProducer<String, String> producer =
+                MirrorChecks.producer(brokers.kafkaBootstrap(), Map.of("linger.ms", "60000"))) {
             List<Future<?>> sent = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 sent.add(producer.send(new ProducerRecord<>(topic, 0, "k" + i, brokers.bootstrap() + " " + i)));
@@ -182,10 +233,12 @@ class TwoClustersTest {
     }
 
     private static void transact(ClusterProcesses brokers, boolean commits) throws Exception {
-        try (KafkaProducer<String, String> producer = MirrorChecks.producer(brokers.kafkaBootstrap(), Map.of("transactional.id", "t"))) {
+        try (KafkaProducer<String, String> producer =
+                MirrorChecks.producer(brokers.kafkaBootstrap(), Map.of("transactional.id", "t"))) {
             producer.initTransactions();
             producer.beginTransaction();
-            producer.send(new ProducerRecord<>("orders", 0, "t", commits ? "committed" : "aborted")).get();
+            producer.send(new ProducerRecord<>("orders", 0, "t", commits ? "committed" : "aborted"))
+                    .get();
             if (commits) {
                 producer.commitTransaction();
             } else {
@@ -195,14 +248,16 @@ class TwoClustersTest {
     }
 
     private static void commit(ClusterProcesses brokers, String group, OffsetAndMetadata offset) {
-        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
+        try (KafkaConsumer<String, String> consumer =
+                MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
             consumer.commitSync(Map.of(KAFKA_ORDERS, offset));
         }
     }
 
     /** What a consumer of the group reads. It fails if it would have to reset, and hangs on an epoch that is too high. */
     private static List<MirrorChecks.Seen> resumed(ClusterProcesses brokers, String group) {
-        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
+        try (KafkaConsumer<String, String> consumer =
+                MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
             consumer.assign(List.of(KAFKA_ORDERS));
             return MirrorChecks.rest(consumer);
         }

@@ -37,6 +37,7 @@ import io.lograft.proto.v1.LeaveGroupRequest;
 import io.lograft.proto.v1.LogDirectoryServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.MirrorServiceGrpc;
 import io.lograft.proto.v1.OperationsServiceGrpc;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
@@ -53,7 +54,6 @@ import io.lograft.proto.v1.TransactionServiceGrpc;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import io.lograft.proto.v1.MirrorServiceGrpc;
 
 /**
  * The rule of every gRPC method; {@code docs/operations/security.md} has the same for people. A method without one is

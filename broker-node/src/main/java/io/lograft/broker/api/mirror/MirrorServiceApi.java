@@ -47,12 +47,21 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     @Override
     public void createMirror(CreateMirrorRequest request, StreamObserver<CreateMirrorResponse> client) {
         Optional<Caller> caller = Callers.current();
-        serve(client, () -> mirrors.create(request, acls -> access.alter(caller.orElseThrow(), acls, List.of()).join()));
+        serve(
+                client,
+                () -> mirrors.create(
+                        request,
+                        acls -> access.alter(caller.orElseThrow(), acls, List.of())
+                                .join()));
     }
 
     @Override
     public void describeMirrors(DescribeMirrorsRequest request, StreamObserver<DescribeMirrorsResponse> client) {
-        serve(client, () -> DescribeMirrorsResponse.newBuilder().addAllMirrors(mirrors.describe(request.getName())).build());
+        serve(
+                client,
+                () -> DescribeMirrorsResponse.newBuilder()
+                        .addAllMirrors(mirrors.describe(request.getName()))
+                        .build());
     }
 
     @Override
@@ -82,7 +91,8 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     /** The thread has no caller in its context, so its calls to other brokers are made as this broker. */
     private <R> void serve(StreamObserver<R> client, Callable<R> work) {
         if (!places.tryAcquire()) {
-            client.onError(GrpcErrors.exception(ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker"));
+            client.onError(GrpcErrors.exception(
+                    ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker"));
             return;
         }
         Thread.ofPlatform().name("mirror-call").daemon().start(() -> {
@@ -93,7 +103,8 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
                 client.onError(GrpcErrors.exception(refused.code(), refused.getMessage()));
             } catch (Exception unforeseen) {
                 LOG.warn("a call about a mirror failed", unforeseen);
-                client.onError(GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed; the broker's log has the cause"));
+                client.onError(
+                        GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed; the broker's log has the cause"));
             } finally {
                 places.release();
             }

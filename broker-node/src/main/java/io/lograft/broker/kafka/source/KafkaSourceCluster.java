@@ -76,8 +76,10 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     /** Asks one broker after the other. The known ones come last, for the time when the given addresses are down. */
     private CompletableFuture<SourceView> view(MetadataRequest.Builder request) {
-        List<Node> others = Stream.concat(bootstrap.stream().skip(1), brokers.values().stream()).toList();
-        CompletableFuture<MetadataResponse> answer = connections.ask(bootstrap.getFirst(), request, MetadataResponse.class);
+        List<Node> others = Stream.concat(bootstrap.stream().skip(1), brokers.values().stream())
+                .toList();
+        CompletableFuture<MetadataResponse> answer =
+                connections.ask(bootstrap.getFirst(), request, MetadataResponse.class);
         for (Node node : others) {
             answer = answer.exceptionallyCompose(failure -> connections.ask(node, request, MetadataResponse.class));
         }
@@ -103,24 +105,29 @@ public final class KafkaSourceCluster implements SourceCluster {
     }
 
     private static SourceView.Topic topicOf(MetadataResponseTopic topic, boolean hasEpochs) {
-        List<SourceView.Leader> leaders = new ArrayList<>(Collections.nCopies(topic.partitions().size(), SourceView.Leader.NONE));
+        List<SourceView.Leader> leaders =
+                new ArrayList<>(Collections.nCopies(topic.partitions().size(), SourceView.Leader.NONE));
         topic.partitions()
                 .forEach(partition -> leaders.set(
                         partition.partitionIndex(),
                         new SourceView.Leader(partition.leaderId(), hasEpochs ? partition.leaderEpoch() : -1)));
-        TopicId id = new TopicId(topic.topicId().getMostSignificantBits(), topic.topicId().getLeastSignificantBits());
+        TopicId id = new TopicId(
+                topic.topicId().getMostSignificantBits(), topic.topicId().getLeastSignificantBits());
         return new SourceView.Topic(topic.name(), id, topic.isInternal(), leaders);
     }
 
     @Override
-    public CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(int broker, List<Read> reads, int waitMs, int bytesMax) {
+    public CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(
+            int broker, List<Read> reads, int waitMs, int bytesMax) {
         SourceFetch fetch = new SourceFetch(reads, waitMs, bytesMax);
         return ask(broker, fetch, FetchResponse.class)
                 .thenCompose(response -> withLogStarts(broker, fetch.answers(response)))
-                .exceptionally(failure -> fetch.allUnavailable(MirrorException.of(failure).getMessage()));
+                .exceptionally(failure ->
+                        fetch.allUnavailable(MirrorException.of(failure).getMessage()));
     }
 
-    private CompletableFuture<Map<TopicPartition, SourceAnswer>> withLogStarts(int broker, Map<TopicPartition, SourceAnswer> answers) {
+    private CompletableFuture<Map<TopicPartition, SourceAnswer>> withLogStarts(
+            int broker, Map<TopicPartition, SourceAnswer> answers) {
         List<TopicPartition> outside = answers.keySet().stream()
                 .filter(partition -> answers.get(partition) instanceof SourceAnswer.OutOfRange)
                 .toList();
@@ -132,28 +139,38 @@ public final class KafkaSourceCluster implements SourceCluster {
                     partition,
                     failure == null
                             ? new SourceAnswer.OutOfRange(starts.get(partition))
-                            : new SourceAnswer.Unavailable(MirrorException.of(failure).getMessage())));
+                            : new SourceAnswer.Unavailable(
+                                    MirrorException.of(failure).getMessage())));
             return answers;
         });
     }
 
     @Override
-    public CompletableFuture<Map<TopicPartition, Long>> offsets(int broker, Collection<TopicPartition> partitions, Edge edge) {
-        long time = edge == Edge.LOG_START ? ListOffsetsRequest.EARLIEST_TIMESTAMP : ListOffsetsRequest.LATEST_TIMESTAMP;
+    public CompletableFuture<Map<TopicPartition, Long>> offsets(
+            int broker, Collection<TopicPartition> partitions, Edge edge) {
+        long time =
+                edge == Edge.LOG_START ? ListOffsetsRequest.EARLIEST_TIMESTAMP : ListOffsetsRequest.LATEST_TIMESTAMP;
         Map<String, ListOffsetsTopic> topics = new TreeMap<>();
-        partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-                .partitions()
-                .add(new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(time)));
+        partitions.forEach(
+                partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                        .partitions()
+                        .add(new ListOffsetsPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setTimestamp(time)));
         ListOffsetsRequest.Builder request = ListOffsetsRequest.Builder.forConsumer(
-                        true, edge == Edge.LAST_STABLE_OFFSET ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED)
+                        true,
+                        edge == Edge.LAST_STABLE_OFFSET
+                                ? IsolationLevel.READ_COMMITTED
+                                : IsolationLevel.READ_UNCOMMITTED)
                 .setTargetTimes(List.copyOf(topics.values()));
         return ask(broker, request, ListOffsetsResponse.class).thenApply(response -> {
             Map<TopicPartition, Long> offsets = new TreeMap<>();
-            response.topics().forEach(topic -> topic.partitions().forEach(answer -> {
-                TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
-                check(answer.errorCode(), "the offsets of " + partition);
-                offsets.put(partition, answer.offset());
-            }));
+            response.topics()
+                    .forEach(topic -> topic.partitions().forEach(answer -> {
+                        TopicPartition partition = new TopicPartition(topic.name(), answer.partitionIndex());
+                        check(answer.errorCode(), "the offsets of " + partition);
+                        offsets.put(partition, answer.offset());
+                    }));
             if (!offsets.keySet().containsAll(partitions)) {
                 throw MirrorException.ofSource("the source's list of offsets leaves a partition out");
             }
@@ -173,7 +190,8 @@ public final class KafkaSourceCluster implements SourceCluster {
                                     .setResourceName(topic)
                                     .setConfigurationKeys(null)));
                     return ask(broker, new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class)
-                            .thenAccept(response -> response.data().results()
+                            .thenAccept(response -> response.data()
+                                    .results()
                                     .forEach(result -> found.replace(result.resourceName(), settingsOf(result))));
                 })
                 .thenApply(done -> found);
@@ -181,7 +199,8 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     private static Settings settingsOf(DescribeConfigsResult result) {
         Errors error = Errors.forCode(result.errorCode());
-        Settings settings = new Settings(new TreeMap<>(), new HashSet<>(), error == Errors.NONE ? "" : refusal(error, "DescribeConfigs"));
+        Settings settings = new Settings(
+                new TreeMap<>(), new HashSet<>(), error == Errors.NONE ? "" : refusal(error, "DescribeConfigs"));
         result.configs().stream().filter(config -> config.value() != null).forEach(config -> {
             settings.values().put(config.name(), config.value());
             if (config.configSource() == DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG.id()) {
@@ -193,18 +212,21 @@ public final class KafkaSourceCluster implements SourceCluster {
 
     @Override
     public CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value) {
-        IncrementalAlterConfigsRequestData.AlterConfigsResource resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
-                .setResourceType(ConfigResource.Type.TOPIC.id())
-                .setResourceName(topic);
+        IncrementalAlterConfigsRequestData.AlterConfigsResource resource =
+                new IncrementalAlterConfigsRequestData.AlterConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(topic);
         resource.configs()
                 .add(new IncrementalAlterConfigsRequestData.AlterableConfig()
                         .setName(key)
                         .setValue(value.orElse(null))
-                        .setConfigOperation((value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE).id()));
+                        .setConfigOperation(
+                                (value.isPresent() ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE).id()));
         IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
         request.resources().add(resource);
         return ask(broker, new IncrementalAlterConfigsRequest.Builder(request), IncrementalAlterConfigsResponse.class)
-                .thenAccept(response -> response.data().responses()
+                .thenAccept(response -> response.data()
+                        .responses()
                         .forEach(result -> check(result.errorCode(), "a change of " + key + " of topic " + topic)));
     }
 
@@ -237,11 +259,13 @@ public final class KafkaSourceCluster implements SourceCluster {
     private CompletableFuture<Node> node(int broker) {
         return brokers.containsKey(broker)
                 ? CompletableFuture.completedFuture(brokers.get(broker))
-                : CompletableFuture.failedFuture(MirrorException.ofSource("the source's broker " + broker + " is not live"));
+                : CompletableFuture.failedFuture(
+                        MirrorException.ofSource("the source's broker " + broker + " is not live"));
     }
 
     /** Asks about one part of the items after the other, so that no answer is too large. */
-    static <T> CompletableFuture<Void> inParts(List<T> items, int partSize, Function<List<T>, CompletableFuture<Void>> ask) {
+    static <T> CompletableFuture<Void> inParts(
+            List<T> items, int partSize, Function<List<T>, CompletableFuture<Void>> ask) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (int from = 0; from < items.size(); from += partSize) {
             List<T> part = items.subList(from, Math.min(items.size(), from + partSize));

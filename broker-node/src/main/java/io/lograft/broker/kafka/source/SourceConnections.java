@@ -4,6 +4,7 @@ import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.AddressText;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
-import java.util.HashMap;
 
 /** One connection to each broker of a source. A request is tried once, and ends in limited time. For one thread. */
 final class SourceConnections implements AutoCloseable {
@@ -43,7 +43,10 @@ final class SourceConnections implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 5;
 
     private record Waiting(
-            Node node, AbstractRequest.Builder<?> request, long deadlineMs, CompletableFuture<AbstractResponse> answer) {}
+            Node node,
+            AbstractRequest.Builder<?> request,
+            long deadlineMs,
+            CompletableFuture<AbstractResponse> answer) {}
 
     private final SourceProperties properties;
     private final Metrics metrics;
@@ -59,7 +62,8 @@ final class SourceConnections implements AutoCloseable {
         LogContext log = new LogContext();
         ChannelBuilder channels;
         try {
-            channels = ClientUtils.createChannelBuilder(new AdminClientConfig(properties.forClient()), Time.SYSTEM, log);
+            channels =
+                    ClientUtils.createChannelBuilder(new AdminClientConfig(properties.forClient()), Time.SYSTEM, log);
         } catch (KafkaException | IllegalArgumentException | SecurityException wrong) {
             throw properties.unusable(wrong);
         }
@@ -110,14 +114,14 @@ final class SourceConnections implements AutoCloseable {
         long nowMs = Time.SYSTEM.milliseconds();
         int openBefore = open.size();
         try {
-        for (int left = waiting.size(); left > 0; left--) {
-            send(waiting.remove(), nowMs);
-        }
+            for (int left = waiting.size(); left > 0; left--) {
+                send(waiting.remove(), nowMs);
+            }
             client.poll(open.size() < openBefore ? 0 : waitMs, nowMs);
         } catch (RuntimeException garbled) {
             // The parsers throw plain runtime exceptions, which do not tell whose answer it was.
-            MirrorException failure =
-                    MirrorException.ofSource("the source does not answer in Kafka's protocol: " + properties.describe(garbled));
+            MirrorException failure = MirrorException.ofSource(
+                    "the source does not answer in Kafka's protocol: " + properties.describe(garbled));
             List.copyOf(open.values()).forEach(answer -> answer.completeExceptionally(failure));
         }
     }
@@ -129,7 +133,13 @@ final class SourceConnections implements AutoCloseable {
         }
         if (client.ready(node, nowMs)) {
             client.send(
-                    client.newClientRequest(node.idString(), call.request(), nowMs, true, ANSWER_MS, response -> answered(call, response)),
+                    client.newClientRequest(
+                            node.idString(),
+                            call.request(),
+                            nowMs,
+                            true,
+                            ANSWER_MS,
+                            response -> answered(call, response)),
                     nowMs);
         } else if (client.connectionFailed(node) || nowMs > call.deadlineMs()) {
             call.answer().completeExceptionally(unreachable(node, client.authenticationException(node)));
@@ -142,8 +152,10 @@ final class SourceConnections implements AutoCloseable {
         if (response.hasResponse()) {
             call.answer().complete(response.responseBody());
         } else if (response.versionMismatch() != null) {
-            call.answer().completeExceptionally(MirrorException.ofSource(address(call.node()) + " is too old for "
-                    + call.request().apiKey().name + ": " + response.versionMismatch().getMessage()));
+            call.answer()
+                    .completeExceptionally(MirrorException.ofSource(address(call.node()) + " is too old for "
+                            + call.request().apiKey().name + ": "
+                            + response.versionMismatch().getMessage()));
         } else {
             call.answer().completeExceptionally(unreachable(call.node(), response.authenticationException()));
         }

@@ -49,8 +49,11 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id());
         List<FetchRequestData.FetchTopic> topics = request.topics();
         for (SourceCluster.Read read : reads) {
-            if (topics.isEmpty() || !topics.getLast().topic().equals(read.partition().topic())) {
-                topics.add(new FetchRequestData.FetchTopic().setTopic(read.partition().topic()).setTopicId(id(read)));
+            if (topics.isEmpty()
+                    || !topics.getLast().topic().equals(read.partition().topic())) {
+                topics.add(new FetchRequestData.FetchTopic()
+                        .setTopic(read.partition().topic())
+                        .setTopicId(id(read)));
             }
             topics.getLast()
                     .partitions()
@@ -71,13 +74,16 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
     /** An {@code OutOfRange} among the answers has no log start yet, because sources do not tell it here. */
     Map<TopicPartition, SourceAnswer> answers(FetchResponse response) {
         Map<TopicPartition, SourceAnswer> answers = allUnavailable(
-                response.error() == Errors.NONE ? "the source's answer leaves the partition out" : refusal(response.error()));
+                response.error() == Errors.NONE
+                        ? "the source's answer leaves the partition out"
+                        : refusal(response.error()));
         Map<Uuid, String> names = new HashMap<>();
         reads.forEach(read -> names.put(id(read), read.partition().topic()));
         for (FetchResponseData.FetchableTopicResponse topic : response.data().responses()) {
             String name = topic.topic().isEmpty() ? names.get(topic.topicId()) : topic.topic();
             topic.partitions()
-                    .forEach(partition -> answers.replace(new TopicPartition(name, partition.partitionIndex()), answer(partition)));
+                    .forEach(partition ->
+                            answers.replace(new TopicPartition(name, partition.partitionIndex()), answer(partition)));
         }
         return answers;
     }
@@ -92,7 +98,9 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
     private static SourceAnswer answer(FetchResponseData.PartitionData partition) {
         Errors error = Errors.forCode(partition.errorCode());
         if (error != Errors.NONE) {
-            return error == Errors.OFFSET_OUT_OF_RANGE ? new SourceAnswer.OutOfRange(-1) : new SourceAnswer.Unavailable(refusal(error));
+            return error == Errors.OFFSET_OUT_OF_RANGE
+                    ? new SourceAnswer.OutOfRange(-1)
+                    : new SourceAnswer.Unavailable(refusal(error));
         }
         if (FetchResponse.isDivergingEpoch(partition)) {
             return new SourceAnswer.Diverged(partition.divergingEpoch().endOffset());

@@ -38,7 +38,8 @@ record SourceGroups(SourceConnections connections, Node broker) {
                     KafkaSourceCluster.check(listing.data().errorCode(), "the list of groups");
                     // Share groups have no committed offsets.
                     return offsetsOf(listing.data().groups().stream()
-                            .filter(group -> selected.test(group.groupId()) && !group.groupType().equalsIgnoreCase("share"))
+                            .filter(group -> selected.test(group.groupId())
+                                    && !group.groupType().equalsIgnoreCase("share"))
                             .toList());
                 });
     }
@@ -49,11 +50,16 @@ record SourceGroups(SourceConnections connections, Node broker) {
         return KafkaSourceCluster.inParts(groups, step, part -> {
                     OffsetFetchRequestData request = new OffsetFetchRequestData();
                     part.forEach(group -> request.groups()
-                            .add(new OffsetFetchRequestData.OffsetFetchRequestGroup().setGroupId(group.groupId()).setTopics(null)));
+                            .add(new OffsetFetchRequestData.OffsetFetchRequestGroup()
+                                    .setGroupId(group.groupId())
+                                    .setTopics(null)));
                     return connections
-                            .ask(broker, OffsetFetchRequest.Builder.forTopicNames(request, false), OffsetFetchResponse.class)
-                            .thenAccept(response -> part.forEach(
-                                    group -> found.put(group.groupId(), state(group, response.group(group.groupId())))));
+                            .ask(
+                                    broker,
+                                    OffsetFetchRequest.Builder.forTopicNames(request, false),
+                                    OffsetFetchResponse.class)
+                            .thenAccept(response -> part.forEach(group ->
+                                    found.put(group.groupId(), state(group, response.group(group.groupId())))));
                 })
                 .thenApply(done -> found);
     }
@@ -61,14 +67,18 @@ record SourceGroups(SourceConnections connections, Node broker) {
     private static SourceCluster.GroupState state(ListedGroup listed, OffsetFetchResponseGroup answer) {
         // A group may be deleted after it was listed.
         if (answer.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
-            KafkaSourceCluster.check(answer.errorCode(), "the offsets of group " + TopicRules.abbreviate(listed.groupId()));
+            KafkaSourceCluster.check(
+                    answer.errorCode(), "the offsets of group " + TopicRules.abbreviate(listed.groupId()));
         }
         Map<TopicPartition, SourceCluster.Position> offsets = new HashMap<>();
-        answer.topics().forEach(topic -> topic.partitions().stream()
-                .filter(partition -> partition.errorCode() == Errors.NONE.code())
-                .forEach(partition -> offsets.put(
-                        new TopicPartition(topic.name(), partition.partitionIndex()),
-                        new SourceCluster.Position(partition.committedOffset(), Objects.requireNonNullElse(partition.metadata(), "")))));
+        answer.topics()
+                .forEach(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                        .forEach(partition -> offsets.put(
+                                new TopicPartition(topic.name(), partition.partitionIndex()),
+                                new SourceCluster.Position(
+                                        partition.committedOffset(),
+                                        Objects.requireNonNullElse(partition.metadata(), "")))));
         return new SourceCluster.GroupState(!STATES_WITHOUT_MEMBERS.contains(listed.groupState()), offsets);
     }
 }

@@ -19,7 +19,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /** The address of a source, and the content of its {@code client.properties}. It keeps their secrets out of messages. Pure. */
 final class SourceProperties {
-    private static final Pattern SECRET_KEY = Pattern.compile("(?i).*(password|secret|jaas|\\.key|token|user\\.info)([.].*)?");
+    private static final Pattern SECRET_KEY =
+            Pattern.compile("(?i).*(password|secret|jaas|\\.key|token|user\\.info)([.].*)?");
     private static final int WORD_CHARS_MIN = 3;
     private static final int MESSAGE_CHARS_MAX = 500;
 
@@ -76,7 +77,8 @@ final class SourceProperties {
     String describe(Throwable failure) {
         String text = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(4)
-                .map(cause -> Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName()))
+                .map(cause -> Objects.requireNonNullElse(
+                        cause.getMessage(), cause.getClass().getSimpleName()))
                 .distinct()
                 .collect(Collectors.joining(": "));
         // A secret can contain quotes, spaces and the like, so the parser may quote any part of it.
@@ -97,6 +99,7 @@ final class SourceProperties {
     }
 
     MirrorException unusable(Throwable failure) {
-        return new MirrorException(ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + describe(failure));
+        return new MirrorException(
+                ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + describe(failure));
     }
 }

@@ -54,7 +54,8 @@ final class ChangeOver {
         this.context = context;
         this.request = request;
         this.mirror = context.mirror(request.getName());
-        this.deadlineMs = nowMs() + (request.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(request.getTimeoutMs(), TIMEOUT_MS_MAX));
+        this.deadlineMs =
+                nowMs() + (request.getTimeoutMs() <= 0 ? DEFAULT_MS : Math.min(request.getTimeoutMs(), TIMEOUT_MS_MAX));
         this.topics = chosen();
     }
 
@@ -68,16 +69,20 @@ final class ChangeOver {
         }
         TopicLink.State state = request.getFailover() ? TopicLink.State.FAILED_OVER : TopicLink.State.PROMOTED;
         Map<String, List<Long>> ends = copies.stream()
-                .collect(Collectors.groupingBy(CopyStatus::getTopic, Collectors.mapping(CopyStatus::getEndOffset, Collectors.toList())));
+                .collect(Collectors.groupingBy(
+                        CopyStatus::getTopic, Collectors.mapping(CopyStatus::getEndOffset, Collectors.toList())));
         context.changeAll(topics.entrySet().stream()
-                .map(topic -> new MirrorChange.Advance(topic.getValue(), state, ends.getOrDefault(topic.getKey(), List.of())))
+                .map(topic ->
+                        new MirrorChange.Advance(topic.getValue(), state, ends.getOrDefault(topic.getKey(), List.of())))
                 .toList());
         if (request.getTopicsCount() == 0) {
             context.change(new MirrorChange.Switch(mirror.name(), Mirror.State.ENDED));
         }
         awaitLeaders();
         return EndMirrorResponse.newBuilder()
-                .addAllPartitions(copies.stream().map(copy -> copy.toBuilder().setState(state.word()).build()).toList())
+                .addAllPartitions(copies.stream()
+                        .map(copy -> copy.toBuilder().setState(state.word()).build())
+                        .toList())
                 .addAllNotes(notes)
                 .build();
     }
@@ -86,15 +91,21 @@ final class ChangeOver {
     private SortedMap<String, TopicId> chosen() {
         ClusterImage image = context.image();
         SortedMap<String, TopicLink> links = new TreeMap<>();
-        image.mirrors().linksOf(mirror.name()).forEach(link -> links.put(image.topic(link.topic()).orElseThrow().name(), link));
+        image.mirrors()
+                .linksOf(mirror.name())
+                .forEach(link ->
+                        links.put(image.topic(link.topic()).orElseThrow().name(), link));
         for (String name : request.getTopicsList()) {
             if (!links.containsKey(name)) {
-                throw new MirrorException(ErrorCode.UNKNOWN_TOPIC, "mirror " + mirror.name() + " has no topic '" + TopicRules.abbreviate(name) + "'");
+                throw new MirrorException(
+                        ErrorCode.UNKNOWN_TOPIC,
+                        "mirror " + mirror.name() + " has no topic '" + TopicRules.abbreviate(name) + "'");
             }
         }
         SortedMap<String, TopicId> chosen = new TreeMap<>();
         links.forEach((name, link) -> {
-            if (link.isReadOnly() && (request.getTopicsCount() == 0 || request.getTopicsList().contains(name))) {
+            if (link.isReadOnly()
+                    && (request.getTopicsCount() == 0 || request.getTopicsList().contains(name))) {
                 chosen.put(name, link.topic());
             }
         });
@@ -110,7 +121,8 @@ final class ChangeOver {
 
     private void promote() throws InterruptedException {
         if (mirror.state() != Mirror.State.RUNNING) {
-            throw new MirrorException(ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " is paused; resume it first");
+            throw new MirrorException(
+                    ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " is paused; resume it first");
         }
         try (SourceCluster source = context.sources().apply(mirror.source())) {
             TopicSync sync = new TopicSync(context, mirror, source, source.await(source.view()));
@@ -134,7 +146,10 @@ final class ChangeOver {
                 advance(TopicLink.State.MIRRORING);
                 throw frozen.isEmpty()
                         ? failed
-                        : new MirrorException(failed.code(), failed.getMessage() + ". These topics may still have read.only=true at the source: " + Amount.some(frozen));
+                        : new MirrorException(
+                                failed.code(),
+                                failed.getMessage() + ". These topics may still have read.only=true at the source: "
+                                        + Amount.some(frozen));
             }
         }
     }
@@ -142,10 +157,12 @@ final class ChangeOver {
     private Optional<String> notClose() {
         survey();
         return copies.stream()
-                .filter(copy -> !copy.getState().equals(CopyStates.MIRRORING) || copy.getLagMs() > CLOSE_MS + throttlePauseMs())
+                .filter(copy ->
+                        !copy.getState().equals(CopyStates.MIRRORING) || copy.getLagMs() > CLOSE_MS + throttlePauseMs())
                 .findFirst()
                 .map(copy -> copy.getState().equals(CopyStates.MIRRORING)
-                        ? CopyStates.partition(copy) + " is " + Amount.ofSeconds(copy.getLagMs() / 1_000) + " behind the source"
+                        ? CopyStates.partition(copy) + " is " + Amount.ofSeconds(copy.getLagMs() / 1_000)
+                                + " behind the source"
                         : described(copy));
     }
 
@@ -157,7 +174,9 @@ final class ChangeOver {
     private Optional<String> notReached(SourceStandstill standstill) {
         survey();
         List<TopicPartition> behind = standstill.behind(copies);
-        return behind.isEmpty() ? Optional.empty() : Optional.of("the copy has not reached the source's end in " + Amount.some(behind));
+        return behind.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the copy has not reached the source's end in " + Amount.some(behind));
     }
 
     private Optional<String> notStopped() {
@@ -166,14 +185,17 @@ final class ChangeOver {
                 .filter(copy -> !copy.getState().equals(CopyStates.STOPPED))
                 .findFirst()
                 .map(ChangeOver::described)
-                .or(() -> isCurrent ? Optional.empty() : Optional.of("a broker here does not answer, or is behind the metadata"));
+                .or(() -> isCurrent
+                        ? Optional.empty()
+                        : Optional.of("a broker here does not answer, or is behind the metadata"));
     }
 
     private Optional<String> copyOffsets(SourceCluster source) {
         OffsetSync.Outcome outcome = new OffsetSync(context, mirror).copy(source, copies);
         notes.addAll(outcome.notes());
         if (!outcome.activeAtSource().isEmpty()) {
-            notes.add("what these groups commit at the source from now on is not copied: " + Amount.some(outcome.activeAtSource()));
+            notes.add("what these groups commit at the source from now on is not copied: "
+                    + Amount.some(outcome.activeAtSource()));
         }
         return Optional.empty();
     }
@@ -183,10 +205,13 @@ final class ChangeOver {
         MirrorSurvey survey = MirrorSurvey.of(context, mirror.name());
         copies = survey.ofTopics(topics.keySet());
         ClusterImage image = context.image();
-        for (Map.Entry<String, TopicId> topic : request.getFailover() ? Set.<Map.Entry<String, TopicId>>of() : topics.entrySet()) {
-            image.mirrors().link(topic.getValue()).ifPresent(link -> link.findings().failures().forEach((partition, reason) -> {
-                throw refusal(topic.getKey() + "-" + partition + " has failed: " + reason);
-            }));
+        for (Map.Entry<String, TopicId> topic :
+                request.getFailover() ? Set.<Map.Entry<String, TopicId>>of() : topics.entrySet()) {
+            image.mirrors()
+                    .link(topic.getValue())
+                    .ifPresent(link -> link.findings().failures().forEach((partition, reason) -> {
+                        throw refusal(topic.getKey() + "-" + partition + " has failed: " + reason);
+                    }));
         }
         return survey.isCurrent();
     }
@@ -206,7 +231,8 @@ final class ChangeOver {
             try {
                 obstacle = step.get();
             } catch (MirrorException trouble) {
-                if (trouble.code() != ErrorCode.MIRROR_SOURCE_FAILED && !trouble.code().isRetriable()) {
+                if (trouble.code() != ErrorCode.MIRROR_SOURCE_FAILED
+                        && !trouble.code().isRetriable()) {
                     throw trouble;
                 }
                 obstacle = Optional.of(trouble.getMessage());
@@ -222,15 +248,20 @@ final class ChangeOver {
     }
 
     private void advance(TopicLink.State state) {
-        context.changeAll(topics.values().stream().map(id -> new MirrorChange.Advance(id, state, List.of())).toList());
+        context.changeAll(topics.values().stream()
+                .map(id -> new MirrorChange.Advance(id, state, List.of()))
+                .toList());
     }
 
     private static String described(CopyStatus copy) {
-        return CopyStates.partition(copy) + " is " + copy.getState() + (copy.getNote().isEmpty() ? "" : ": " + copy.getNote());
+        return CopyStates.partition(copy) + " is " + copy.getState()
+                + (copy.getNote().isEmpty() ? "" : ": " + copy.getNote());
     }
 
     private MirrorException refusal(String obstacle) {
-        return new MirrorException(ErrorCode.UNSAFE_CHANGE, "no topic of mirror " + mirror.name() + " was made writable, because " + obstacle);
+        return new MirrorException(
+                ErrorCode.UNSAFE_CHANGE,
+                "no topic of mirror " + mirror.name() + " was made writable, because " + obstacle);
     }
 
     private long nowMs() {

@@ -19,11 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.function.Consumer;
-import java.util.concurrent.Executor;
 
 /** Carries out the effects of one {@link PartitionCopy}. Owned by: the mirror's fetcher. */
 final class LedCopy {
@@ -86,7 +86,8 @@ final class LedCopy {
 
     /** Gives the core its tail if it asks for it, the source can be read, and the log has settled. */
     void openIfDue(Mirror mirror) {
-        if (leader.equals(SourceView.Leader.NONE) || !core.needsOwnTail(context.clock().nowMs())) {
+        if (leader.equals(SourceView.Leader.NONE)
+                || !core.needsOwnTail(context.clock().nowMs())) {
             return;
         }
         try {
@@ -138,15 +139,19 @@ final class LedCopy {
 
     /** Repeats the report until the controller has it. From then on the metadata decide whether a failed copy runs. */
     private void report(MirrorChange finding) {
-        var unused = context.controller().submit(new MetadataCommand.AlterMirror(finding)).thenAcceptAsync(
-                reply -> {
-                    if (reply.error().isRetriable() && !isRetired && isMirrored()) {
-                        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, fetcher).execute(() -> report(finding));
-                    } else if (core.phase() == PartitionCopy.Phase.FAILED && finding instanceof MirrorChange.Fail) {
-                        on(new CopyEvent.Wanted(false));
-                    }
-                },
-                fetcher);
+        var unused = context.controller()
+                .submit(new MetadataCommand.AlterMirror(finding))
+                .thenAcceptAsync(
+                        reply -> {
+                            if (reply.error().isRetriable() && !isRetired && isMirrored()) {
+                                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, fetcher)
+                                        .execute(() -> report(finding));
+                            } else if (core.phase() == PartitionCopy.Phase.FAILED
+                                    && finding instanceof MirrorChange.Fail) {
+                                on(new CopyEvent.Wanted(false));
+                            }
+                        },
+                        fetcher);
     }
 
     private boolean isMirrored() {
@@ -154,12 +159,14 @@ final class LedCopy {
     }
 
     private Optional<OwnLog> log() {
-        return OwnLog.of(context.partitions(), key.id()).filter(log -> log.view().leaderEpoch() == key.leaderEpoch());
+        return OwnLog.of(context.partitions(), key.id())
+                .filter(log -> log.view().leaderEpoch() == key.leaderEpoch());
     }
 
     CopyStatus status() {
         Optional<OwnLog> log = log();
-        boolean isSettled = !core.isAppending() && log.filter(OwnLog::isAllCommitted).isPresent();
+        boolean isSettled =
+                !core.isAppending() && log.filter(OwnLog::isAllCommitted).isPresent();
         String state = switch (core.phase()) {
             case STOPPED -> isSettled ? CopyStates.STOPPED : CopyStates.WAITING;
             case OPENING -> CopyStates.WAITING;
@@ -169,7 +176,8 @@ final class LedCopy {
         return CopyStates.status(key.name(), state)
                 .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
                 .setSourceEndOffset(core.lag().sourceEndOffset())
-                .setLagMs(core.lag().millis(context.clock().nowMs(), context.clock().wallMs()))
+                .setLagMs(core.lag()
+                        .millis(context.clock().nowMs(), context.clock().wallMs()))
                 .setNote(core.trouble())
                 .build();
     }

@@ -63,7 +63,9 @@ public record MirrorContext(
 
     /** Waits for all changes, and throws the first refusal. */
     void changeAll(List<? extends MirrorChange> changes) {
-        for (CommandReply reply : submitAll(changes.stream().<MetadataCommand>map(MetadataCommand.AlterMirror::new).toList())) {
+        for (CommandReply reply : submitAll(changes.stream()
+                .<MetadataCommand>map(MetadataCommand.AlterMirror::new)
+                .toList())) {
             if (!reply.isOk()) {
                 throw MirrorException.of(reply);
             }
@@ -86,7 +88,8 @@ public record MirrorContext(
     /** Makes a blocking call to a broker, which may be this one. */
     <R> R call(BrokerId broker, Function<Channel, R> call) {
         Channel channel = channels.apply(broker)
-                .orElseThrow(() -> new MirrorException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
+                .orElseThrow(
+                        () -> new MirrorException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
         try {
             return call.apply(channel);
         } catch (StatusRuntimeException failed) {

@@ -43,7 +43,8 @@ final class MirrorCreation {
     private final CreateMirrorResponse.Builder response = CreateMirrorResponse.newBuilder();
 
     /** {@code addAcls} adds ACLs in the caller's name. */
-    MirrorCreation(MirrorContext context, CreateMirrorRequest request, Function<List<AccessRule>, CommandReply> addAcls) {
+    MirrorCreation(
+            MirrorContext context, CreateMirrorRequest request, Function<List<AccessRule>, CommandReply> addAcls) {
         this.context = context;
         this.request = request;
         this.addAcls = addAcls;
@@ -51,7 +52,11 @@ final class MirrorCreation {
 
     CreateMirrorResponse run() {
         checkOptions(request.getOptions());
-        Mirror unchecked = mirror(context.image().mirrors().named(request.getName()).map(known -> known.source().clusterId()).orElse(""));
+        Mirror unchecked = mirror(context.image()
+                .mirrors()
+                .named(request.getName())
+                .map(known -> known.source().clusterId())
+                .orElse(""));
         NameFilter filter = new NameFilter(unchecked.selection());
         check(unchecked);
         try (SourceCluster source = context.sources().apply(unchecked.source())) {
@@ -61,11 +66,14 @@ final class MirrorCreation {
             TopicSync topics = new TopicSync(context, mirror, source, view);
             checkCircle(topics);
             filter.idlePatterns(view.topics().keySet())
-                    .forEach(pattern -> response.addNotes("the regular expression '" + pattern + "' matches no topic of the source yet"));
+                    .forEach(pattern -> response.addNotes(
+                            "the regular expression '" + pattern + "' matches no topic of the source yet"));
             listGroups(mirror, source, view, topics.plans().keySet());
             List<AccessRule> acls = request.getAcls() ? copied(source.await(source.acls(view.anyBroker()))) : List.of();
             Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, acls);
-            topics.plans().forEach((name, plan) -> response.addTopics(planned(name, plan, refusals.get(name)).setPartitionCount(topics.partitionCount(name))));
+            topics.plans()
+                    .forEach((name, plan) -> response.addTopics(
+                            planned(name, plan, refusals.get(name)).setPartitionCount(topics.partitionCount(name))));
             return response.setAclCount(acls.size()).build();
         }
     }
@@ -77,7 +85,9 @@ final class MirrorCreation {
                 .map(ADDRESS::matcher)
                 .allMatch(address -> address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX);
         if (!areValid || addresses.size() > ADDRESSES_MAX) {
-            throw new MirrorException(ErrorCode.INVALID_REQUEST, "the source must be HOST:PORT, or up to " + ADDRESSES_MAX + " of them with commas between");
+            throw new MirrorException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the source must be HOST:PORT, or up to " + ADDRESSES_MAX + " of them with commas between");
         }
         if (options.getThrottleBytesPerSecond() < 0) {
             throw new MirrorException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
@@ -137,12 +147,15 @@ final class MirrorCreation {
             }
         }
         if (!left.isEmpty()) {
-            response.addNotes("ACLs are copied only for topics, groups and transactional ids, and not these: " + Amount.some(left));
+            response.addNotes("ACLs are copied only for topics, groups and transactional ids, and not these: "
+                    + Amount.some(left));
         }
-        SortedSet<String> users = copied.stream().map(AccessRule::principal).collect(Collectors.toCollection(TreeSet::new));
+        SortedSet<String> users =
+                copied.stream().map(AccessRule::principal).collect(Collectors.toCollection(TreeSet::new));
         users.removeIf(principal -> !principal.startsWith("User:") || principal.equals("User:*"));
         if (!users.isEmpty()) {
-            response.addNotes("passwords cannot be copied. These users need a password or a certificate here: " + String.join(", ", users));
+            response.addNotes("passwords cannot be copied. These users need a password or a certificate here: "
+                    + String.join(", ", users));
         }
         return copied;
     }
@@ -153,7 +166,8 @@ final class MirrorCreation {
         topics.plans().forEach((name, plan) -> {
             if (request.getReverse() && plan instanceof TopicPlan.Reverse reverse) {
                 checkReadOnly(name);
-                takeOvers.add(new MirrorChange.LinkExisting(TopicLink.of(reverse.topic(), mirror.name(), reverse.origin())));
+                takeOvers.add(
+                        new MirrorChange.LinkExisting(TopicLink.of(reverse.topic(), mirror.name(), reverse.origin())));
             }
         });
         for (int from = 0; from < acls.size(); from += ACLS_PER_COMMAND) {
@@ -168,19 +182,28 @@ final class MirrorCreation {
     }
 
     private void checkReadOnly(String topic) {
-        if (!context.image().topic(topic).flatMap(found -> SettingTable.READ_ONLY.ofTopic(found.configs())).orElse(false)) {
-            throw new MirrorException(ErrorCode.UNSAFE_CHANGE, "topic " + topic + " needs read.only=true before a mirror takes it over");
+        if (!context.image()
+                .topic(topic)
+                .flatMap(found -> SettingTable.READ_ONLY.ofTopic(found.configs()))
+                .orElse(false)) {
+            throw new MirrorException(
+                    ErrorCode.UNSAFE_CHANGE, "topic " + topic + " needs read.only=true before a mirror takes it over");
         }
     }
 
     /** {@code refusal} is null if there was none. */
     private PlannedTopic.Builder planned(String name, TopicPlan plan, String refusal) {
-        PlannedTopic.Builder topic = PlannedTopic.newBuilder().setName(name).setNote(Objects.requireNonNullElse(refusal, TopicSync.note(plan)));
+        PlannedTopic.Builder topic = PlannedTopic.newBuilder()
+                .setName(name)
+                .setNote(Objects.requireNonNullElse(refusal, TopicSync.note(plan)));
         return switch (plan) {
             case TopicPlan.Create create when refusal == null -> topic.setAction("create");
             case TopicPlan.Follow follow -> topic.setAction("mirrored");
-            case TopicPlan.Reverse reverse when request.getReverse() ->
-                topic.setAction("reverse").addAllKeptOffsets(reverse.keptOffsets()).clearNote();
+            case TopicPlan.Reverse reverse
+            when request.getReverse() ->
+                topic.setAction("reverse")
+                        .addAllKeptOffsets(reverse.keptOffsets())
+                        .clearNote();
             default -> topic.setAction("skip");
         };
     }

@@ -164,10 +164,13 @@ final class MirrorFetcher implements Runnable {
         copies = new LinkedHashMap<>();
         wanted = new ArrayList<>();
         for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
-            for (LedCopy.Key key : link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
-                LedCopy copy = Objects.requireNonNullElseGet(former.remove(key), () -> new LedCopy(context, key, this::post));
+            for (LedCopy.Key key :
+                    link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
+                LedCopy copy =
+                        Objects.requireNonNullElseGet(former.remove(key), () -> new LedCopy(context, key, this::post));
                 copies.put(key, copy);
-                boolean hasFailed = link.findings().failures().containsKey(key.id().partition());
+                boolean hasFailed =
+                        link.findings().failures().containsKey(key.id().partition());
                 if (isRunning && link.state() == TopicLink.State.MIRRORING && !hasFailed) {
                     wanted.add(copy);
                     isViewStale |= !copy.core().isActive();
@@ -182,7 +185,8 @@ final class MirrorFetcher implements Runnable {
 
     private List<LedCopy.Key> led(TopicImage topic) {
         return topic.partitions().stream()
-                .filter(partition -> partition.leader() == context.state().self().value())
+                .filter(partition ->
+                        partition.leader() == context.state().self().value())
                 .map(partition -> new LedCopy.Key(
                         new PartitionId(topic.id(), partition.partition()),
                         new TopicPartition(topic.name(), partition.partition()),
@@ -211,16 +215,18 @@ final class MirrorFetcher implements Runnable {
         isViewStale = false;
         isViewAwaited = true;
         List<LedCopy> asked = wanted;
-        Set<String> topics = asked.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
-        var unused = source.view(topics).whenComplete((view, failure) -> mailbox.add(() -> {
-            isViewAwaited = false;
-            viewAtMs = nowMs() + VIEW_RETRY_MS;
-            if (failure == null) {
-                route(asked, view);
-            } else {
-                lostSource(MirrorException.of(failure).getMessage());
-            }
-        }));
+        Set<String> topics =
+                asked.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
+        var unused = source.view(topics)
+                .whenComplete((view, failure) -> mailbox.add(() -> {
+                    isViewAwaited = false;
+                    viewAtMs = nowMs() + VIEW_RETRY_MS;
+                    if (failure == null) {
+                        route(asked, view);
+                    } else {
+                        lostSource(MirrorException.of(failure).getMessage());
+                    }
+                }));
     }
 
     private void route(List<LedCopy> asked, SourceView view) {
@@ -277,8 +283,13 @@ final class MirrorFetcher implements Runnable {
         List<SourceCluster.Read> reads = new ArrayList<>();
         for (LedCopy copy : led) {
             copy.core().nextRead().ifPresent(place -> {
-                TopicId sourceId = image.mirrors().link(copy.key().id().topic()).orElseThrow().origin().topicId();
-                reads.add(new SourceCluster.Read(copy.key().name(), sourceId, copy.leader().epoch(), place.offset(), place.lastEpoch()));
+                TopicId sourceId = image.mirrors()
+                        .link(copy.key().id().topic())
+                        .orElseThrow()
+                        .origin()
+                        .topicId();
+                reads.add(new SourceCluster.Read(
+                        copy.key().name(), sourceId, copy.leader().epoch(), place.offset(), place.lastEpoch()));
                 asking.add(copy);
                 copy.on(new CopyEvent.ReadSent());
             });
@@ -317,7 +328,8 @@ final class MirrorFetcher implements Runnable {
             reportAtMs = nowMs() + 2 * TURN_MS;
             report = ReportCopiesResponse.newBuilder()
                     .setMetadataIndex(image.index())
-                    .addAllPartitions(copies.values().stream().map(LedCopy::status).toList())
+                    .addAllPartitions(
+                            copies.values().stream().map(LedCopy::status).toList())
                     .build();
         }
     }

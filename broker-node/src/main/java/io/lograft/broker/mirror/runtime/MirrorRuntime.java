@@ -64,21 +64,35 @@ public final class MirrorRuntime implements AutoCloseable {
                 .filter(mirror -> mirror.state() != Mirror.State.ENDED)
                 .map(mirror -> mirror.in(Mirror.State.RUNNING))
                 .collect(Collectors.toSet());
-        Set<Mirror> keptUp = open.stream().filter(mirror -> isKeeper && image.mirrors().all().contains(mirror)).collect(Collectors.toSet());
+        Set<Mirror> keptUp = open.stream()
+                .filter(mirror -> isKeeper && image.mirrors().all().contains(mirror))
+                .collect(Collectors.toSet());
         retain(fetchers, open, MirrorFetcher::close);
         retain(upkeeps, keptUp, MirrorUpkeep::close);
-        open.forEach(mirror -> fetchers.computeIfAbsent(mirror, first -> started("mirror " + mirror.name(), new MirrorFetcher(context, mirror))));
-        keptUp.forEach(mirror -> upkeeps.computeIfAbsent(mirror, first -> started(
-                "mirror-upkeep " + mirror.name(),
-                new MirrorUpkeep(context, mirror, () -> MirrorSurvey.of(context, mirror.name()).partitions()))));
+        open.forEach(mirror -> fetchers.computeIfAbsent(
+                mirror, first -> started("mirror " + mirror.name(), new MirrorFetcher(context, mirror))));
+        keptUp.forEach(mirror -> upkeeps.computeIfAbsent(
+                mirror,
+                first -> started(
+                        "mirror-upkeep " + mirror.name(),
+                        new MirrorUpkeep(
+                                context,
+                                mirror,
+                                () -> MirrorSurvey.of(context, mirror.name()).partitions()))));
     }
 
     private static <T> void retain(Map<Mirror, T> running, Set<Mirror> wanted, Consumer<T> close) {
-        List.copyOf(running.keySet()).stream().filter(mirror -> !wanted.contains(mirror)).forEach(mirror -> close.accept(running.remove(mirror)));
+        List.copyOf(running.keySet()).stream()
+                .filter(mirror -> !wanted.contains(mirror))
+                .forEach(mirror -> close.accept(running.remove(mirror)));
     }
 
     private <T extends Runnable> T started(String name, T work) {
-        Thread.ofPlatform().name(name).daemon().uncaughtExceptionHandler((thread, failure) -> failed(failure)).start(work);
+        Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .uncaughtExceptionHandler((thread, failure) -> failed(failure))
+                .start(work);
         return work;
     }
 
@@ -99,7 +113,8 @@ public final class MirrorRuntime implements AutoCloseable {
 
     /** Of all mirrors if the name is empty. */
     public List<MirrorStatus> describe(String name) {
-        return (name.isEmpty() ? context.image().mirrors().all() : List.of(context.mirror(name))).stream().map(this::status).toList();
+        return (name.isEmpty() ? context.image().mirrors().all() : List.of(context.mirror(name)))
+                .stream().map(this::status).toList();
     }
 
     private MirrorStatus status(Mirror mirror) {

@@ -35,18 +35,23 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
     /** Asks the live brokers, and blocks for that. */
     static MirrorSurvey of(MirrorContext context, String mirror) {
         ClusterImage image = context.image();
-        ReportCopiesRequest request = ReportCopiesRequest.newBuilder().setName(mirror).build();
+        ReportCopiesRequest request =
+                ReportCopiesRequest.newBuilder().setName(mirror).build();
         Map<Integer, Map<TopicPartition, CopyStatus>> byBroker = new HashMap<>();
         UpkeepStatus.Builder upkeep = UpkeepStatus.newBuilder();
         boolean isCurrent = true;
-        for (BrokerImage broker : image.replicaBrokers().stream().filter(each -> !each.fenced()).toList()) {
+        for (BrokerImage broker :
+                image.replicaBrokers().stream().filter(each -> !each.fenced()).toList()) {
             try {
-                ReportCopiesResponse report = context.call(broker.id(), channel -> MirrorServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
-                        .reportCopies(request));
+                ReportCopiesResponse report = context.call(
+                        broker.id(),
+                        channel -> MirrorServiceGrpc.newBlockingStub(channel)
+                                .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
+                                .reportCopies(request));
                 byBroker.put(
                         broker.id().value(),
-                        report.getPartitionsList().stream().collect(Collectors.toMap(CopyStates::partition, Function.identity())));
+                        report.getPartitionsList().stream()
+                                .collect(Collectors.toMap(CopyStates::partition, Function.identity())));
                 upkeep.mergeFrom(report.getUpkeep());
                 isCurrent &= report.getMetadataIndex() >= image.index();
             } catch (MirrorException silent) {
@@ -59,7 +64,8 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
             TopicImage topic = image.topic(link.topic()).orElseThrow();
             for (PartitionImage partition : topic.partitions()) {
                 TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-                CopyStatus reported = byBroker.getOrDefault(partition.leader(), Map.of()).get(name);
+                CopyStatus reported =
+                        byBroker.getOrDefault(partition.leader(), Map.of()).get(name);
                 // A partition that was added after the end was never mirrored.
                 if (link.isReadOnly() || name.partition() < link.endOffsets().size()) {
                     partitions.add(status(link, name, Optional.ofNullable(reported)));
@@ -73,13 +79,16 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
     private static CopyStatus status(TopicLink link, TopicPartition name, Optional<CopyStatus> reported) {
         CopyStatus.Builder status = link.isReadOnly()
                 ? reported.map(CopyStatus::toBuilder)
-                        .orElseGet(() -> CopyStates.status(name, CopyStates.UNKNOWN).setNote("no leader has reported on it"))
-                : CopyStates.status(name, link.state().word()).setEndOffset(link.endOffsets().get(name.partition()));
+                        .orElseGet(() ->
+                                CopyStates.status(name, CopyStates.UNKNOWN).setNote("no leader has reported on it"))
+                : CopyStates.status(name, link.state().word())
+                        .setEndOffset(link.endOffsets().get(name.partition()));
         String failure = link.findings().failures().get(name.partition());
         TopicLink.Gap gap = link.findings().gaps().get(name.partition());
         if (failure != null) {
             // A failover waits for the word "stopped", also from a partition that has failed.
-            status.setNote(failure).setState(link.state() == TopicLink.State.MIRRORING ? CopyStates.FAILED : status.getState());
+            status.setNote(failure)
+                    .setState(link.state() == TopicLink.State.MIRRORING ? CopyStates.FAILED : status.getState());
         } else if (gap != null && status.getNote().isEmpty()) {
             status.setNote(gap.toString());
         }
@@ -87,6 +96,8 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
     }
 
     List<CopyStatus> ofTopics(Set<String> topics) {
-        return partitions.stream().filter(partition -> topics.contains(partition.getTopic())).toList();
+        return partitions.stream()
+                .filter(partition -> topics.contains(partition.getTopic()))
+                .toList();
     }
 }

@@ -45,8 +45,11 @@ final class MirrorUpkeep implements Runnable {
         Offsets last = offsets;
         UpkeepStatus.Builder status = UpkeepStatus.newBuilder()
                 .setGroupCount(last.groupCount())
-                .addAllNotes(Stream.concat(last.notes().stream(), topicNotes.stream()).limit(NOTES_MAX).toList());
-        last.copiedAtMs().ifPresent(atMs -> status.setOffsetsAgeMs(context.clock().nowMs() - atMs));
+                .addAllNotes(Stream.concat(last.notes().stream(), topicNotes.stream())
+                        .limit(NOTES_MAX)
+                        .toList());
+        last.copiedAtMs()
+                .ifPresent(atMs -> status.setOffsetsAgeMs(context.clock().nowMs() - atMs));
         return status.build();
     }
 
@@ -64,11 +67,13 @@ final class MirrorUpkeep implements Runnable {
             while (!closed.await(Math.min(topicsAtMs, offsetsAtMs) - clock.nowMs(), TimeUnit.MILLISECONDS)) {
                 if (clock.nowMs() >= topicsAtMs) {
                     copyTopics();
-                    topicsAtMs = clock.nowMs() + context.settings().topicsInterval().toMillis();
+                    topicsAtMs =
+                            clock.nowMs() + context.settings().topicsInterval().toMillis();
                 }
                 if (clock.nowMs() >= offsetsAtMs) {
                     copyOffsets();
-                    offsetsAtMs = clock.nowMs() + context.settings().offsetsInterval().toMillis();
+                    offsetsAtMs =
+                            clock.nowMs() + context.settings().offsetsInterval().toMillis();
                 }
             }
         } catch (InterruptedException stopped) {

@@ -74,25 +74,35 @@ final class OffsetSync {
 
     /** Copies the offsets for these partitions. Throws {@link MirrorException} if a later try may copy more. */
     Outcome copy(SourceCluster source, List<CopyStatus> partitions) {
-        SourceView view = source.await(source.view(partitions.stream().map(CopyStatus::getTopic).collect(Collectors.toSet())));
+        SourceView view = source.await(
+                source.view(partitions.stream().map(CopyStatus::getTopic).collect(Collectors.toSet())));
         ClusterImage image = context.image();
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (CopyStatus partition : partitions) {
-            if (partition.getEndOffset() >= 0 && !partition.getState().equals(CopyStates.FAILED) && isSame(image, view, partition.getTopic())) {
+            if (partition.getEndOffset() >= 0
+                    && !partition.getState().equals(CopyStates.FAILED)
+                    && isSame(image, view, partition.getTopic())) {
                 ends.put(CopyStates.partition(partition), partition.getEndOffset());
             }
         }
         SortedMap<String, SourceCluster.GroupState> groups = read(source, view);
-        groups.values().removeIf(group -> Collections.disjoint(ends.keySet(), group.offsets().keySet()));
+        groups.values()
+                .removeIf(group ->
+                        Collections.disjoint(ends.keySet(), group.offsets().keySet()));
         policy.retain(groups.keySet());
-        Outcome outcome = new Outcome(List.copyOf(groups.keySet()), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Outcome outcome =
+                new Outcome(List.copyOf(groups.keySet()), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         List<MirrorException> failures = new ArrayList<>();
         groups.forEach((name, group) -> {
             if (group.hasMembers()) {
                 outcome.activeAtSource().add(name);
             }
             try {
-                copy(image, name, policy.due(name, group.offsets(), ends, context.clock().nowMs()), outcome);
+                copy(
+                        image,
+                        name,
+                        policy.due(name, group.offsets(), ends, context.clock().nowMs()),
+                        outcome);
             } catch (MirrorException refused) {
                 if (refused.code() == ErrorCode.GROUP_NOT_EMPTY) {
                     outcome.activeHere().add(name);
@@ -117,25 +127,32 @@ final class OffsetSync {
                 .isPresent();
     }
 
-    private void copy(ClusterImage image, String group, Map<TopicPartition, SourceCluster.Position> due, Outcome outcome) {
+    private void copy(
+            ClusterImage image, String group, Map<TopicPartition, SourceCluster.Position> due, Outcome outcome) {
         if (due.isEmpty()) {
             return;
         }
         BrokerId coordinator = switch (context.groups().find(group).join()) {
             case CoordinatorLocation.Found(BrokerId broker) -> broker;
-            case CoordinatorLocation.Missing(ErrorCode code, String message) -> throw new MirrorException(code, message);
+            case CoordinatorLocation.Missing(ErrorCode code, String message) ->
+                throw new MirrorException(code, message);
         };
-        CommitOffsetsRequest.Builder commit = CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
-        policy.commits(group, due, committed(image, coordinator, group)).forEach((partition, position) -> commit.addOffsets(
-                CommittedOffset.newBuilder()
-                        .setTopicId(WireBytes.topicId(image.topic(partition.topic()).orElseThrow().id()))
+        CommitOffsetsRequest.Builder commit =
+                CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
+        policy.commits(group, due, committed(image, coordinator, group))
+                .forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
+                        .setTopicId(WireBytes.topicId(
+                                image.topic(partition.topic()).orElseThrow().id()))
                         .setPartition(partition.partition())
                         .setOffset(position.offset())
-                        // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for it.
+                        // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for
+                        // it.
                         .setLeaderEpoch(-1)
                         .setMetadata(position.metadata())));
         if (commit.getOffsetsCount() > 0) {
-            for (CommittedOffset result : context.call(coordinator, channel -> stub(channel).commitOffsets(commit.build())).getResultsList()) {
+            for (CommittedOffset result : context.call(
+                            coordinator, channel -> stub(channel).commitOffsets(commit.build()))
+                    .getResultsList()) {
                 if (result.hasFailure()) {
                     outcome.refusals().add(refusal(group, result.getFailure().getMessage()));
                     return;
@@ -146,11 +163,15 @@ final class OffsetSync {
     }
 
     private Map<TopicPartition, Long> committed(ClusterImage image, BrokerId coordinator, String group) {
-        FetchOffsetsRequest request = FetchOffsetsRequest.newBuilder().setGroupId(group).build();
+        FetchOffsetsRequest request =
+                FetchOffsetsRequest.newBuilder().setGroupId(group).build();
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (CommittedOffset offset : context.call(coordinator, channel -> stub(channel).fetchOffsets(request)).getOffsetsList()) {
+        for (CommittedOffset offset : context.call(
+                        coordinator, channel -> stub(channel).fetchOffsets(request))
+                .getOffsetsList()) {
             image.topic(TopicId.fromBytes(offset.getTopicId().toByteArray()))
-                    .ifPresent(topic -> offsets.put(new TopicPartition(topic.name(), offset.getPartition()), offset.getOffset()));
+                    .ifPresent(topic ->
+                            offsets.put(new TopicPartition(topic.name(), offset.getPartition()), offset.getOffset()));
         }
         return offsets;
     }

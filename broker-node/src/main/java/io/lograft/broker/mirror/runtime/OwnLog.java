@@ -26,12 +26,20 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
 
     /** Empty unless the replica has taken up the leadership. */
     static Optional<OwnLog> of(PartitionRegistry partitions, PartitionId id) {
-        return partitions.find(id).map(replica -> new OwnLog(replica, replica.view())).filter(log -> log.view.isLeader());
+        return partitions
+                .find(id)
+                .map(replica -> new OwnLog(replica, replica.view()))
+                .filter(log -> log.view.isLeader());
     }
 
     /** True if the topic is compacted, which its rules for producers tell. */
     boolean isCompacted() {
         return replica.produceCheck().rules().areKeysNeeded();
+    }
+
+    /** Records that are only in remote storage are not read. */
+    long startOffset() {
+        return Math.min(replica.log().logStartOffset(), view.highWatermark());
     }
 
     boolean isAllCommitted() {
@@ -40,13 +48,16 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
 
     /** Throws {@link MirrorException} if the log cannot be read now. */
     OwnTail tail() {
-        return OwnTail.find(view.logStartOffset(), view.highWatermark(), offset -> read(offset, 1).getFirst());
+        return OwnTail.find(
+                startOffset(), view.highWatermark(), offset -> read(offset, 1).getFirst());
     }
 
     /** The batches that hold the committed offsets from the first to below the second; throws as {@link #tail}. */
     List<RecordBatch> batches(long fromOffset, long toOffset) {
         List<RecordBatch> batches = new ArrayList<>();
-        for (long offset = fromOffset; offset < toOffset; offset = batches.getLast().nextOffset()) {
+        for (long offset = fromOffset;
+                offset < toOffset;
+                offset = batches.getLast().nextOffset()) {
             batches.addAll(read(offset, READ_BYTES));
         }
         return batches;
@@ -64,10 +75,12 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
             }
         } catch (IOException failed) {
             replica.readFailed(failed);
-            throw new MirrorException(ErrorCode.STORAGE_ERROR, replica.name() + " cannot be read: " + failed.getMessage());
+            throw new MirrorException(
+                    ErrorCode.STORAGE_ERROR, replica.name() + " cannot be read: " + failed.getMessage());
         }
         if (batches.isEmpty()) {
-            throw new MirrorException(ErrorCode.OFFSET_NOT_AVAILABLE, "offset " + offset + " of " + replica.name() + " was just deleted");
+            throw new MirrorException(
+                    ErrorCode.OFFSET_NOT_AVAILABLE, "offset " + offset + " of " + replica.name() + " was just deleted");
         }
         return batches;
     }

@@ -57,7 +57,8 @@ final class SourceStandstill {
             }
         });
         if (!open.isEmpty()) {
-            notes.add("the source still accepts records for " + Amount.some(open) + ". Those that are written there from now on are not copied");
+            notes.add("the source still accepts records for " + Amount.some(open)
+                    + ". Those that are written there from now on are not copied");
         }
         return notes;
     }
@@ -87,7 +88,8 @@ final class SourceStandstill {
             ends = now;
         }
         if (nowMs - movedAtMs < QUIET_MS) {
-            return Optional.of("producers still write to " + Amount.some(lastMoved) + " at the source; stop them first");
+            return Optional.of(
+                    "producers still write to " + Amount.some(lastMoved) + " at the source; stop them first");
         }
         return stable.equals(now)
                 ? Optional.empty()
@@ -96,20 +98,27 @@ final class SourceStandstill {
 
     /** The partitions whose copy does not end where the source did at the last {@link #look}. */
     List<TopicPartition> behind(List<CopyStatus> copies) {
-        return differing(ends, copies.stream().collect(Collectors.toMap(CopyStates::partition, CopyStatus::getEndOffset)));
+        return differing(
+                ends, copies.stream().collect(Collectors.toMap(CopyStates::partition, CopyStatus::getEndOffset)));
     }
 
     private static List<TopicPartition> differing(Map<TopicPartition, Long> one, Map<TopicPartition, Long> other) {
-        return one.keySet().stream().filter(partition -> !one.get(partition).equals(other.get(partition))).toList();
+        return one.keySet().stream()
+                .filter(partition -> !one.get(partition).equals(other.get(partition)))
+                .toList();
     }
 
     private Map<TopicPartition, Long> offsets(SourceView view, SourceCluster.Edge edge) {
         Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
         for (String topic : topics) {
-            int count = view.topics().containsKey(topic) ? view.topics().get(topic).leaders().size() : 1;
+            int count = view.topics().containsKey(topic)
+                    ? view.topics().get(topic).leaders().size()
+                    : 1;
             for (int number = 0; number < count; number++) {
                 TopicPartition partition = new TopicPartition(topic, number);
-                int leader = view.leader(partition).orElseThrow(() -> MirrorException.ofSource(view.absence(partition))).broker();
+                int leader = view.leader(partition)
+                        .orElseThrow(() -> MirrorException.ofSource(view.absence(partition)))
+                        .broker();
                 byLeader.computeIfAbsent(leader, first -> new ArrayList<>()).add(partition);
             }
         }

@@ -40,12 +40,16 @@ final class TopicSync {
             throw MirrorException.ofSource(reason);
         });
         NameFilter filter = new NameFilter(mirror.selection());
-        List<String> names = view.topics().values().stream().filter(filter::takes).map(SourceView.Topic::name).toList();
+        List<String> names = view.topics().values().stream()
+                .filter(filter::takes)
+                .map(SourceView.Topic::name)
+                .toList();
         Map<String, SourceCluster.Settings> settings = source.await(source.settings(view.anyBroker(), names));
         ClusterImage image = context.image();
         for (String name : names) {
             SourceView.Topic topic = view.topics().get(name);
-            Optional<TopicLink> link = LinkSettings.parse(topic.id(), settings.get(name).values());
+            Optional<TopicLink> link =
+                    LinkSettings.parse(topic.id(), settings.get(name).values());
             plans.put(name, TopicPlan.of(image, mirror, view, new TopicPlan.Offer(topic, settings.get(name), link)));
         }
     }
@@ -63,7 +67,8 @@ final class TopicSync {
         return switch (plan) {
             case TopicPlan.Create create -> create.settings().note();
             case TopicPlan.Follow follow -> follow.settings().note();
-            case TopicPlan.Reverse reverse -> "it exists here, and the source has mirrored it from here; that needs --reverse";
+            case TopicPlan.Reverse reverse ->
+                "it exists here, and the source has mirrored it from here; that needs --reverse";
             case TopicPlan.Circle circle -> "it is a copy of this cluster's topic";
             case TopicPlan.Ended ended -> "";
             case TopicPlan.Skip(String reason) -> reason;
@@ -92,7 +97,9 @@ final class TopicSync {
     private boolean wasCreatedMeanwhile(String topic, CommandReply reply) {
         ClusterImage image = context.image();
         return reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS
-                && image.topic(topic).map(found -> image.mirrors().link(found.id()).isPresent()).orElse(true);
+                && image.topic(topic)
+                        .map(found -> image.mirrors().link(found.id()).isPresent())
+                        .orElse(true);
     }
 
     private List<MetadataCommand> commands(String name, TopicPlan plan) {
@@ -102,12 +109,23 @@ final class TopicSync {
             commands.add(new MetadataCommand.AlterMirror(new MirrorChange.LinkNew(
                     TopicLink.of(id, mirror.name(), origin),
                     new MetadataCommand.CreateTopic(
-                            id, name, partitionCount(name), 0, settings.values(), context.settings().topics(), random.nextLong(), false, false))));
+                            id,
+                            name,
+                            partitionCount(name),
+                            0,
+                            settings.values(),
+                            context.settings().topics(),
+                            random.nextLong(),
+                            false,
+                            false))));
         } else if (plan instanceof TopicPlan.Follow follow) {
             follow.change().ifPresent(commands::add);
             if (follow.lacksPartitions()) {
                 commands.add(new MetadataCommand.AlterMirror(new MirrorChange.Grow(new MetadataCommand.AddPartitions(
-                        name, partitionCount(name), random.nextLong(), context.clock().wallMs()))));
+                        name,
+                        partitionCount(name),
+                        random.nextLong(),
+                        context.clock().wallMs()))));
             }
         }
         return commands;
@@ -118,7 +136,8 @@ final class TopicSync {
         List<String> notes = new ArrayList<>();
         plans.forEach((name, plan) -> {
             String note = refusals.getOrDefault(name, note(plan));
-            boolean isMirrored = plan instanceof TopicPlan.Follow || (plan instanceof TopicPlan.Create && !refusals.containsKey(name));
+            boolean isMirrored = plan instanceof TopicPlan.Follow
+                    || (plan instanceof TopicPlan.Create && !refusals.containsKey(name));
             if (!note.isEmpty()) {
                 notes.add("topic " + name + (isMirrored ? ": " : " is not mirrored: ") + note);
             }

@@ -41,7 +41,8 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
                 .orElseThrow(() -> unknown(ErrorCode.UNKNOWN_TOPIC));
         PartitionImage partition = topic.get()
                 .partition(request.getPartition())
-                .filter(found -> link.isReadOnly() || found.partition() < link.endOffsets().size())
+                .filter(found -> link.isReadOnly()
+                        || found.partition() < link.endOffsets().size())
                 .orElseThrow(() -> unknown(ErrorCode.UNKNOWN_PARTITION));
         Optional<OwnLog> log = OwnLog.of(context.partitions(), new PartitionId(link.topic(), request.getPartition()));
         if (log.isPresent()) {
@@ -52,26 +53,35 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
         if (request.getRelayed() || !partition.hasLeader()) {
             throw new MirrorException(ErrorCode.LEADER_NOT_AVAILABLE, name() + " has no leader now");
         }
-        return context.call(new BrokerId(partition.leader()), channel -> MirrorServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(RELAY_MS, TimeUnit.MILLISECONDS)
-                .verifyMirror(request.toBuilder().setRelayed(true).build()));
+        return context.call(
+                new BrokerId(partition.leader()),
+                channel -> MirrorServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(RELAY_MS, TimeUnit.MILLISECONDS)
+                        .verifyMirror(request.toBuilder().setRelayed(true).build()));
     }
 
     private VerifyMirrorResponse compare(Mirror mirror, TopicLink link, OwnLog log, SourceCluster source) {
-        long copied = Math.min(log.view().highWatermark(), link.isReadOnly() ? Long.MAX_VALUE : link.endOffsets().get(request.getPartition()));
+        long copied = Math.min(
+                log.view().highWatermark(),
+                link.isReadOnly() ? Long.MAX_VALUE : link.endOffsets().get(request.getPartition()));
         VerifyMirrorResponse.Builder found = VerifyMirrorResponse.newBuilder()
-                .setNextOffset(Math.max(request.getFromOffset(), log.view().logStartOffset()))
+                .setNextOffset(Math.max(request.getFromOffset(), log.startOffset()))
                 .setEndOffset(request.hasEndOffset() ? Math.min(request.getEndOffset(), copied) : copied);
         SourceView view = source.await(source.view(List.of(request.getTopic())));
         Optional<String> replacement = view.replacement(mirror, link, request.getTopic());
         if (replacement.isPresent()) {
             return found.setDifference(replacement.get()).build();
         }
-        SourceView.Leader leader = view.leader(name()).orElseThrow(() -> MirrorException.ofSource(view.absence(name())));
+        SourceView.Leader leader =
+                view.leader(name()).orElseThrow(() -> MirrorException.ofSource(view.absence(name())));
         long untilMs = context.clock().nowMs() + WORK_MS;
-        while (found.getNextOffset() < found.getEndOffset() && found.getDifference().isEmpty() && context.clock().nowMs() < untilMs) {
-            SourceCluster.Read read = new SourceCluster.Read(name(), link.origin().topicId(), leader.epoch(), found.getNextOffset(), -1);
-            switch (source.await(source.fetch(leader.broker(), List.of(read), 0, FETCH_BYTES)).get(name())) {
+        while (found.getNextOffset() < found.getEndOffset()
+                && found.getDifference().isEmpty()
+                && context.clock().nowMs() < untilMs) {
+            SourceCluster.Read read =
+                    new SourceCluster.Read(name(), link.origin().topicId(), leader.epoch(), found.getNextOffset(), -1);
+            switch (source.await(source.fetch(leader.broker(), List.of(read), 0, FETCH_BYTES))
+                    .get(name())) {
                 case SourceAnswer.Records records -> compare(log, new SourceBatches(records, read.offset()), found);
                 case SourceAnswer.OutOfRange(long start) when start > read.offset() -> found.setNextOffset(start);
                 case SourceAnswer.Unavailable(String reason) -> throw MirrorException.ofSource(reason);
@@ -88,7 +98,8 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
             found.setDifference(batches.fault().orElse(endsEarly(found)));
             return;
         }
-        RecordMatch match = RecordMatch.of(log.batches(from, to), batches.visible(), new RecordMatch.Scope(from, to, log.isCompacted()));
+        RecordMatch match = RecordMatch.of(
+                log.batches(from, to), batches.visible(), new RecordMatch.Scope(from, to, log.isCompacted()));
         found.setNextOffset(to)
                 .setEqualRecords(found.getEqualRecords() + match.equalCount())
                 .setUnmatchedRecords(found.getUnmatchedRecords() + match.unmatchedCount())
@@ -96,7 +107,8 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
     }
 
     private static String endsEarly(VerifyMirrorResponse.Builder found) {
-        return "the source has nothing at offset " + found.getNextOffset() + ", and the copy ends at " + found.getEndOffset();
+        return "the source has nothing at offset " + found.getNextOffset() + ", and the copy ends at "
+                + found.getEndOffset();
     }
 
     private TopicPartition name() {
@@ -104,6 +116,9 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
     }
 
     private MirrorException unknown(ErrorCode code) {
-        return new MirrorException(code, "mirror " + request.getName() + " has no partition " + request.getPartition() + " of topic '" + TopicRules.abbreviate(request.getTopic()) + "'");
+        return new MirrorException(
+                code,
+                "mirror " + request.getName() + " has no partition " + request.getPartition() + " of topic '"
+                        + TopicRules.abbreviate(request.getTopic()) + "'");
     }
 }

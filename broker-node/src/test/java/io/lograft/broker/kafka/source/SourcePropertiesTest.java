@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SourcePropertiesTest {
     private static final Mirror.Source SOURCE = new Mirror.Source("127.0.0.1:1", "old.properties", "");
-    private static final String MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"a\" ";
+    private static final String MODULE =
+            "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"a\" ";
 
     @Test
     void aLoginIsUsedOnlyForTheAddressesOfItsFile() {
@@ -21,18 +22,29 @@ class SourcePropertiesTest {
             Map<String, String> file = Map.of("security.protocol", "sasl_ssl", "bootstrap.servers", listed);
             assertThatThrownBy(() -> new SourceProperties(SOURCE, file)).hasMessageContaining("bootstrap.servers");
         }
-        Map<String, String> file = Map.of("security.protocol", "SASL_SSL", "bootstrap.servers", "127.0.0.1:2, SASL_SSL://127.0.0.1:1");
+        Map<String, String> file =
+                Map.of("security.protocol", "SASL_SSL", "bootstrap.servers", "127.0.0.1:2, SASL_SSL://127.0.0.1:1");
         assertThat(new SourceProperties(SOURCE, file).bootstrap()).hasSize(1);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"password hunter2;", "password=\"a\" hunter2;", "password=my hunter2!;", "password=\"a\"; hunter2 hunter2;"})
+    @ValueSource(
+            strings = {
+                "password hunter2;",
+                "password=\"a\" hunter2;",
+                "password=my hunter2!;",
+                "password=\"a\"; hunter2 hunter2;"
+            })
     void aMistakeInAJaasLineDoesNotShowThePassword(String rest) {
         Map<String, String> file = Map.of(
-                "bootstrap.servers", SOURCE.address(),
-                "security.protocol", "SASL_PLAINTEXT",
-                "sasl.mechanism", "PLAIN",
-                "sasl.jaas.config", MODULE + rest);
+                "bootstrap.servers",
+                SOURCE.address(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                MODULE + rest);
 
         assertThatThrownBy(() -> new KafkaSourceCluster(SOURCE, file).close())
                 .isInstanceOf(MirrorException.class)
