@@ -7,6 +7,7 @@
 #   RECORDS    in the backlog, of about 200 bytes each (5000000)
 #   CODEC      of the backlog (lz4)
 #   RUNS       of each system (2); each goes first in turn
+#   MM_VERSION of MirrorMaker (4.3.1, because Maven has none for Kafka 4.4.0)
 #   BENCH_DIR  where data and results go (target/bench); data are deleted in the end
 set -euo pipefail
 
@@ -45,7 +46,7 @@ lograft.producer.batch.size = 262144
 END
   printf '%s = 1\n' replication.factor {checkpoints,heartbeats,offset-syncs}.topic.replication.factor \
     {offset,status,config}.storage.replication.factor >> "$work/mm2.properties"
-  "$java" -Xmx1g -Dpeer.log=ERROR "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*" \
+  "$java" -Xmx1g -Dpeer.log=ERROR "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$dir/mirror-maker/libs/*" \
     org.apache.kafka.connect.mirror.MirrorMaker "$work/mm2.properties" --clusters lograft > "$dir/mirror-maker.log" 2>&1 &
   copier=$!
 }
@@ -83,6 +84,7 @@ trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data" "$work"' EXIT
 rm -rf "$work"
 mkdir -p "$work"
 "$peer/setup.sh" >&2
+PEER_HOME=$dir/mirror-maker KAFKA_VERSION=${MM_VERSION:-4.3.1} WITH_MIRROR_MAKER=1 "$peer/setup.sh" >&2
 "$peer/cluster.sh" start 1 >&2
 source=$("$peer/cluster.sh" bootstrap)
 source_pid=$(< "$PEER_HOME/run/1.pid")

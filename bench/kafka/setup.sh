@@ -9,7 +9,7 @@ PEER_HOME=${PEER_HOME:-$here/../../target/bench/kafka}
 version=${KAFKA_VERSION:-$(sed -n 's:.*<kafka.version>\(.*\)</kafka.version>.*:\1:p' "$here/pom.xml")}
 libs=$PEER_HOME/libs
 
-if [[ $(cat "$libs/.version" 2> /dev/null) != "$version" || $here/pom.xml -nt $libs/.version ]]; then
+if [[ $(cat "$libs/.version" 2> /dev/null) != "$version" ]]; then
   echo "Fetching Kafka $version …"
   rm -rf "$libs"
   mkdir -p "$libs"
