@@ -2,6 +2,23 @@
 
 type Paged<Row> = { rows: Row[]; total: number; page: number; pages: number };
 type Load = { sizeBytes: number; producedRecordsRate: number; producedBytesRate: number; fetchedBytesRate: number };
+type MirrorLag = { state: string; lagRecords: number | null; lagMs: number | null };
+type MirrorSummary = MirrorLag & {
+  name: string;
+  source: string;
+  topicCount: number;
+  failedPartitionCount: number;
+  groupCount: number;
+  offsetsAgeMs: number | null;
+  notes: string[];
+};
+type MirrorCopy = MirrorLag & {
+  topic: string;
+  partition: number;
+  endOffset: number | null;
+  sourceEndOffset: number | null;
+  note: string;
+};
 type Setting = { name: string; value: string; source: string };
 type Joining = { brokerId: number; percent: number | null; bytesLeft: number | null };
 type OffsetMove = { partition: string; before: number | null; after: number };
@@ -150,6 +167,8 @@ interface Answers {
     members: { memberId: string; clientId: string; host: string; partitionCount: number }[];
   };
   transactions: Paged<Transaction>;
+  mirrors: Paged<MirrorSummary>;
+  mirror: MirrorSummary & Paged<MirrorCopy>;
   "reset-plan": { moves: OffsetMove[]; offsets: string };
   reset: { former: string };
   produce: { partition: number; offset: number };

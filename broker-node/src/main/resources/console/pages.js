@@ -3,6 +3,7 @@ import { acls, quotas, users } from "./access.js";
 import { clients } from "./clients.js";
 import { broker, cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
+import { mirror, mirrors } from "./mirrors.js";
 import { records } from "./records.js";
 import { topic, topicSettings } from "./topic.js";
 import { moves, topics } from "./topics.js";
@@ -23,4 +24,5 @@ export const MENU = {
   Transactions: { transactions },
   Clients: { clients },
   Access: { users, acls, quotas },
+  Mirrors: { mirrors, mirror },
 };

@@ -38,6 +38,9 @@ final class ConsoleApi {
 
         views.put("transactions", visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
 
+        views.put("mirrors", visit -> new MirrorPages(visit).list());
+        views.put("mirror", visit -> new MirrorPages(visit).mirror());
+
         views.put("clients", visit -> new ClientPages(visit).clients());
         views.put("users", visit -> new AccessPages(visit).users());
         views.put("acls", visit -> new AccessPages(visit).acls());

@@ -61,17 +61,19 @@ public final class MirrorJson {
     }
 
     private static List<Map<String, Object>> partitions(List<MirrorDescription.Partition> partitions) {
-        return partitions.stream()
-                .map(copy -> Json.object(
-                        "topic", copy.partition().topic(),
-                        "partition", copy.partition().partition(),
-                        "state", copy.state(),
-                        "endOffset", orNull(copy.endOffset()),
-                        "sourceEndOffset", orNull(copy.sourceEndOffset()),
-                        "lagRecords", orNull(copy.lagRecords()),
-                        "lagMs", copy.lag().map(Duration::toMillis).orElse(null),
-                        "note", copy.note()))
-                .toList();
+        return partitions.stream().map(MirrorJson::of).toList();
+    }
+
+    public static Map<String, Object> of(MirrorDescription.Partition copy) {
+        return Json.object(
+                "topic", copy.partition().topic(),
+                "partition", copy.partition().partition(),
+                "state", copy.state(),
+                "endOffset", orNull(copy.endOffset()),
+                "sourceEndOffset", orNull(copy.sourceEndOffset()),
+                "lagRecords", orNull(copy.lagRecords()),
+                "lagMs", copy.lag().map(Duration::toMillis).orElse(null),
+                "note", copy.note());
     }
 
     public static Map<String, Object> of(MirrorPlan plan) {

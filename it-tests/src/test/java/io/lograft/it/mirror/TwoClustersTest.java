@@ -15,6 +15,9 @@ import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,6 +80,9 @@ class TwoClustersTest {
             isReadOnly(cluster);
             followsTheSource(old, cluster);
 
+            assertThat(page(west, "/api/mirrors")).contains("\"name\":\"old\"");
+            assertThat(page(west, "/api/mirror?mirror=old")).contains("\"endOffset\":14");
+            assertThat(page(west, "/metrics")).contains("lograft_mirror_lag_seconds{mirror=\"old\"}");
             assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +8 +0 +same");
             write(east, "orders", 2);
             assertThat(lograft(west, "mirror promote old").orFail()).containsPattern("orders +0 +promoted +16");
@@ -217,6 +223,13 @@ class TwoClustersTest {
         assertThat(lograft(west, "mirror verify old").status()).isOne();
         lograft(west, "topic delete recreated").orFail();
         awaitEnd(cluster, "old", "recreated-0", 4);
+    }
+
+    private static String page(ClusterProcesses brokers, String path) throws IOException {
+        try (InputStream in =
+                URI.create("http://" + brokers.httpAddress(1) + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     /** Writes one batch to partition 0. */
