@@ -77,8 +77,14 @@ class RackReadsTest {
 
     @Test
     void aBrokerOfAnOlderVersionOnlyCostsItsRackTheLocalReads() throws Exception {
-        brokers.use(3, Release.of("0.2.0").classPath());
+        String released = Release.of("0.2.0").classPath();
+        brokers.ids().forEach(id -> brokers.use(id, released));
         start();
+        List<Integer> upgraded = List.of(1, HOME);
+        brokers.kill(upgraded);
+        upgraded.forEach(id -> brokers.use(id, ClusterProcesses.todaysClassPath()));
+        brokers.restart(upgraded);
+        operator.awaitsHealth();
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 Producer producer = cluster.producer()) {
             for (int id : List.of(HOME, 3)) {
