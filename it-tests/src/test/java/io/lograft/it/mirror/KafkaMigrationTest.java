@@ -55,8 +55,9 @@ class KafkaMigrationTest {
     private static final int KEYS = 5;
     private static final int STEP = 100;
 
+    /** On a slow machine, {@code -Dmirror.brokers=1} makes the kill a restart of the only leader. */
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
+    final ClusterProcesses brokers = new ClusterProcesses(Integer.getInteger("mirror.brokers", 3)).withKafka();
 
     @RegisterExtension
     final ClusterProcesses oneBroker = new ClusterProcesses(1).withKafka();
