@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,12 +28,25 @@ final class DeadLetters {
     long lastSequence;
     private long lastStoredSequence;
 
-    DeadLetters(QueueLog log, Unfinished unfinished, Supplier<QueuePolicy> policy, long lastSequence) {
+    /** Of their topic, or -1. Only the partition that has a letter recognises its duplicate, so the choice is stored. */
+    int partition;
+
+    /** The letters up to this one may be in that partition, also from a former leader. */
+    private long lastSentSequence;
+
+    /** The numbers of the changes that chose the partition, and that finished the last dead record. */
+    private long chosenChange;
+
+    private long buriedChange;
+
+    DeadLetters(QueueLog log, Unfinished unfinished, Supplier<QueuePolicy> policy, QueueHead head) {
         this.log = log;
         this.unfinished = unfinished;
         this.policy = policy;
-        this.lastSequence = lastSequence;
+        this.lastSequence = head.lastSequence();
         this.lastStoredSequence = lastSequence;
+        this.lastSentSequence = lastSequence;
+        this.partition = head.letterPartition();
     }
 
     /** For a record that has just left its lease. */
@@ -55,6 +69,7 @@ final class DeadLetters {
 
     private void bury(OpenRecord record) {
         unfinished.deadCount++;
+        buriedChange = unfinished.changes.current();
         unfinished.finish(record);
     }
 
@@ -107,6 +122,26 @@ final class DeadLetters {
             bytes += content.map(DecodedRecord::valueSizeBytes).orElse(0);
         }
         return letters;
+    }
+
+    /** See {@link QueuePartition#routeDeadLetters}. */
+    OptionalInt route(List<DeadLetter> letters, int source, int partitionCount) {
+        int wanted = source % partitionCount;
+        boolean exists = partition >= 0 && partition < partitionCount;
+        if (partition != wanted && (!exists || letters.getFirst().sequence() > lastSentSequence)) {
+            // A later leader would repeat the letters whose end is not stored, and must find their partition.
+            if (!unfinished.changes.isStored(buriedChange)) {
+                return OptionalInt.empty();
+            }
+            partition = wanted;
+            chosenChange = unfinished.changes.current();
+            unfinished.changes.await();
+        }
+        if (!unfinished.changes.isStored(chosenChange)) {
+            return OptionalInt.empty();
+        }
+        lastSentSequence = Math.max(lastSentSequence, letters.getLast().sequence());
+        return OptionalInt.of(partition);
     }
 
     void written(long lastWritten) {

@@ -9,17 +9,18 @@ import java.nio.ByteBuffer;
  * @param next how far the log was scanned
  * @param lastEpoch the leader epoch of the last batch that was scanned, or -1
  * @param lastSequence of the dead letters
+ * @param letterPartition the partition of their topic that dead letters are written to, or -1
  */
 public record QueueHead(
-        long next, int lastEpoch, ScanRules rules, long lastSequence, long deadCount, long expiredCount) {
-    private static final int SIZE_BYTES = 38;
+        long next, int lastEpoch, ScanRules rules, long lastSequence, long deadCount, long expiredCount, int letterPartition) {
+    private static final int SIZE_BYTES = 42;
     private static final int ORDERED = 1;
     private static final int DELAYS = 2;
     private static final int COMMITTED = 4;
 
     /** The head of a queue that begins at this offset. */
     public static QueueHead at(long offset, int lastEpoch, ScanRules rules) {
-        return new QueueHead(offset, lastEpoch, rules, 0, 0, 0);
+        return new QueueHead(offset, lastEpoch, rules, 0, 0, 0, -1);
     }
 
     public byte[] encode() {
@@ -33,7 +34,7 @@ public record QueueHead(
                 .putInt(lastEpoch)
                 .putLong(lastSequence)
                 .putLong(deadCount)
-                .putLong(expiredCount)
+                .putLong(expiredCount).putInt(letterPartition)
                 .array();
     }
 
@@ -45,6 +46,6 @@ public record QueueHead(
                 (flags & ORDERED) != 0,
                 (flags & DELAYS) != 0,
                 (flags & COMMITTED) != 0 ? Isolation.COMMITTED : Isolation.UNCOMMITTED);
-        return new QueueHead(bytes.getLong(), bytes.getInt(), rules, bytes.getLong(), bytes.getLong(), bytes.getLong());
+        return new QueueHead(bytes.getLong(), bytes.getInt(), rules, bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getInt());
     }
 }

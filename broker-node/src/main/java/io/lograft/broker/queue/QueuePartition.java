@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -47,7 +48,7 @@ public final class QueuePartition {
         this.log = log;
         scan = new LogScan(log, unfinished, head);
         expiry = new Expiry(unfinished, scan);
-        deadLetters = new DeadLetters(log, unfinished, () -> this.policy, head.lastSequence());
+        deadLetters = new DeadLetters(log, unfinished, () -> this.policy, head);
         settling = new Settling(log, unfinished, leases, deadLetters, () -> this.policy);
         explanation = new Explanation(log, unfinished, scan);
         configure(policy, Long.MAX_VALUE);
@@ -254,7 +255,8 @@ public final class QueuePartition {
                 scan.rules,
                 deadLetters.lastSequence,
                 unfinished.deadCount,
-                unfinished.expiredCount);
+                unfinished.expiredCount,
+                deadLetters.partition);
         return new StateWrite(head, pages, change);
     }
 
@@ -268,6 +270,14 @@ public final class QueuePartition {
     /** The letters to write next, in one batch. They are returned again until they are {@link #deadLettersWritten}. */
     public List<DeadLetter> nextDeadLetters(int countMax) {
         return deadLetters.next(countMax);
+    }
+
+    /**
+     * The partition of their topic that the next letters go to; empty until a write is stored. It is the source's number
+     * modulo the count, unless the topic has grown since they may have been sent.
+     */
+    public OptionalInt routeDeadLetters(List<DeadLetter> letters, int sourcePartition, int partitionCount) {
+        return deadLetters.route(letters, sourcePartition, partitionCount);
     }
 
     public void deadLettersWritten(long lastSequence) {

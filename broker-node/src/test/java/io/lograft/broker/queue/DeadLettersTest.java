@@ -3,6 +3,7 @@ package io.lograft.broker.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 final class DeadLettersTest {
@@ -43,5 +44,44 @@ final class DeadLettersTest {
         queue.failOver();
 
         assertThat(queue.lease(worker, 10)).containsExactly(new LeasedSpan(0, 1, 1));
+    }
+
+    private OptionalInt route(int partitionCount) {
+        return queue.core.routeDeadLetters(queue.core.nextDeadLetters(10), 5, partitionCount);
+    }
+
+    @Test
+    void aLetterThatMayBeWrittenKeepsItsPartitionIfTheTopicGrows() {
+        queue.log.append("a", "b");
+        queue.settle(worker, Settlement.Kind.REJECT, queue.take(worker, 1));
+        assertThat(route(2)).isEmpty();
+        queue.write();
+        assertThat(route(2)).hasValue(1);
+
+        assertThat(route(3)).hasValue(1);
+        queue.failOver();
+        assertThat(route(3)).hasValue(1);
+
+        queue.settle(worker, Settlement.Kind.REJECT, queue.take(worker, 1));
+        queue.core.deadLettersWritten(1);
+        assertThat(route(3)).as("before the end of the first letter is stored").isEmpty();
+        assertThat(queue.write().head().letterPartition()).isEqualTo(1);
+        assertThat(route(3)).as("before the new partition is stored").isEmpty();
+        queue.write();
+        assertThat(route(3)).hasValue(2);
+    }
+
+    @Test
+    void lettersLeaveAPartitionThatTheirTopicNoLongerHas() {
+        queue.log.append("a");
+        queue.settle(worker, Settlement.Kind.REJECT, queue.take(worker, 1));
+        route(8);
+        queue.write();
+        assertThat(route(8)).hasValue(5);
+
+        route(2);
+        queue.write();
+
+        assertThat(route(2)).hasValue(1);
     }
 }

@@ -62,7 +62,7 @@ final class QueueCoordinationTest {
                         cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE)))
                 .broker();
         topic = cluster.createTopic("orders", 3);
-        partition = IntStream.range(0, 3)
+        partition = IntStream.range(1, 3)
                 .mapToObj(number -> new PartitionId(topic, number))
                 .filter(id -> !cluster.leaderOf(id).equals(cluster.member(storeBroker)))
                 .findFirst()
@@ -261,17 +261,20 @@ final class QueueCoordinationTest {
         settle(worker, take(worker).first(), Settlement.Kind.REJECT);
         assertThat(status().obstacle()).contains("'dlq.billing' does not exist");
 
-        // The letter is written, but the store does not learn that before the restart.
+        // The letter is written, but the store does not learn that before the restart. The topic grows meanwhile.
         PartitionId letters = createDeadLetterTopic();
-        cluster.isLost = message -> message instanceof AskAboutQueueRequest request && request.hasWrite();
+        cluster.isLost = message -> message instanceof AskAboutQueueRequest request && request.hasWrite() && cluster.replica(letters).view().highWatermark() > 0;
         cluster.pass(2_000);
         assertThat(records(letters)).hasSize(1);
+        cluster.metadata.carryOut(new MetadataCommand.AddPartitions("dlq.billing", 3, 0));
         cluster.restartAll();
         cluster.isLost = message -> false;
         assertThat(status().dying()).isEqualTo(1);
         cluster.pass(1_000);
 
         assertThat(status().dead()).isEqualTo(1);
+        assertThat(partition.partition()).as("the partition that a new letter goes to").isPositive();
+        assertThat(cluster.replica(new PartitionId(letters.topic(), partition.partition())).view().highWatermark()).isZero();
         assertThat(records(letters)).singleElement().satisfies(letter -> {
             assertThat(letter.key()).isEqualTo(bytes("a"));
             assertThat(letter.value()).hasSize(3);

@@ -11,6 +11,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -60,10 +61,12 @@ final class DeadLetterWriter {
         } else {
             boolean copies =
                     leadership.context.settings().of(image, leadership.queue, SettingTable.SHARE_DEAD_LETTER_COPY);
-            PartitionId target = new PartitionId(
-                    topic.id(),
-                    leadership.partition.id().partition() % topic.partitions().size());
-            send(target, letters, copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED);
+            DeadLetterBatch.Content content = copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED;
+            OptionalInt target = core.routeDeadLetters(
+                    letters, leadership.partition.id().partition(), topic.partitions().size());
+            // Without a target, the write that it waits for brings the next round.
+            isBusy = target.isPresent();
+            target.ifPresent(number -> send(new PartitionId(topic.id(), number), letters, content));
         }
     }
 
