@@ -7,9 +7,11 @@ import io.lograft.broker.log.LogRead;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Demand;
 import io.lograft.broker.queue.LeasedSpan;
+import io.lograft.broker.queue.OffsetSpan;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.WorkerKind;
 import io.lograft.broker.queue.runtime.QueueLeaders;
@@ -78,6 +80,10 @@ final class QueueCoordinationTest {
     private void produce(PartitionId to, String key, int valueBytes, RecordHeader... headers) {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         builder.append(cluster.wallMs(), bytes(key), new byte[valueBytes], List.of(headers));
+        produce(to, builder);
+    }
+
+    private void produce(PartitionId to, BatchBuilder builder) {
         CompletableFuture<ProduceOutcome> outcome = new CompletableFuture<>();
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
         cluster.leaderOf(to)
@@ -345,8 +351,74 @@ final class QueueCoordinationTest {
         produce("a");
         cluster.pass(7_000);
 
-        assertThat(cluster.await(cluster.leaderOf(partition).queues().metrics()))
-                .contains("lograft_queue_oldest_record_seconds{queue=\"billing\",topic=\"orders\",partition=\""
-                        + partition.partition() + "\"} 7.0");
+        assertThat(oldestSeconds()).isEqualTo(7);
+    }
+
+    private double metric(String name, String moreLabels) {
+        String start = "lograft_queue_" + name + "{queue=\"billing\",topic=\"orders\",partition=\""
+                + partition.partition() + "\"" + moreLabels + "} ";
+        return cluster.await(cluster.leaderOf(partition).queues().metrics())
+                .lines()
+                .filter(line -> line.startsWith(start))
+                .mapToDouble(line -> Double.parseDouble(line.substring(start.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private double oldestSeconds() {
+        return metric("oldest_record_seconds", "");
+    }
+
+    /** The partition gets a new leader epoch, and all brokers forget what they had loaded. */
+    private void failOver() {
+        cluster.metadata.restart(cluster.metadata.image().partition(partition).orElseThrow().leader());
+        cluster.restartAll();
+    }
+
+    @Test
+    void aNewLeaderHasMetricsAlthoughNobodyUsesTheQueue() {
+        run(partition, new QueueCommand.Start());
+        produce("a");
+
+        failOver();
+        cluster.pass(7_000);
+
+        assertThat(oldestSeconds()).isBetween(7.0, 8.0);
+    }
+
+    @Test
+    void theTimeToReclaimBeginsWithTheFirstWorkerAndNotWithTheLoad() {
+        produce("a");
+        take(worker("one"));
+        failOver();
+        status();
+        cluster.pass(3_000);
+
+        CompletableFuture<List<Acquired>> rival = fetch(worker("two"));
+        cluster.pass(900);
+
+        assertThat(rival).isNotDone();
+        assertThat(cluster.await(worker("one").reclaim(partition, List.of(new OffsetSpan(0, 0)))))
+                .isEqualTo(Settled.OK);
+    }
+
+    @Test
+    void theMetricsOfAnUnloadedQueueShowRecordsThatBecomeDueOrAreAdded() {
+        set("share.delay.enable", "true");
+        RecordHeader delay = new RecordHeader("lograft-deliver-at", bytes(Long.toString(cluster.wallMs() + 400_000)));
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), null, null, List.of(delay)));
+        produce(partition, builder);
+        run(partition, new QueueCommand.Start());
+
+        cluster.pass(350_000);
+        assertThat(oldestSeconds()).isZero();
+        cluster.pass(60_000);
+        assertThat(oldestSeconds()).isBetween(10.0, 11.0);
+
+        cluster.pass(400_000);
+        produce("a");
+        assertThat(oldestSeconds()).isBetween(410.0, 411.0);
+        assertThat(metric("records", ",state=\"ready\"")).isEqualTo(1_001);
     }
 }

@@ -107,6 +107,11 @@ final class HostedQueue {
         });
     }
 
+    /** The store has state for the partition. If this broker does not lead it, the store will remind the one that does. */
+    void remind(PartitionId id) {
+        find(id, notLeader -> {}).ifPresent(partition -> partition.remind(time()));
+    }
+
     void release(WorkerSession worker) {
         QueueTime time = time();
         partitions
@@ -147,6 +152,8 @@ final class HostedQueue {
             if (partition.current().isPresent()) {
                 nextInMs = Math.min(nextInMs, partition.current().get().flush(policy(), time));
                 partition.unloadIfIdle(time);
+            } else {
+                partition.reloadIfOutdated(time);
             }
         }
         if (partitions.isEmpty() && waiting.isEmpty()) {

@@ -1,10 +1,8 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.QueuePolicy;
-import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicPartition;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,10 +44,8 @@ final class LedPartition implements StateLoading.Outcome {
     /** Null unless it has failed or ended. */
     private Refusal refusal;
 
-    /** The status when it was unloaded, or null. */
-    private QueueStatus lastStatus;
-
-    private long lastStatusAtMs;
+    /** Null unless it was unloaded. */
+    private UnloadedQueue unloaded;
 
     /** {@code wake} must take calls from any thread. */
     LedPartition(Leadership leadership, Runnable wake) {
@@ -69,6 +65,13 @@ final class LedPartition implements StateLoading.Outcome {
         if (loaded == null && refusal == null && !isLoading) {
             isLoading = true;
             new StateLoading(leadership, isStartWanted, this).begin();
+        }
+    }
+
+    /** Loads it, unless that was done before. A reminder does not keep it from being unloaded. */
+    void remind(QueueTime time) {
+        if (loaded == null && unloaded == null) {
+            use(false, time);
         }
     }
 
@@ -101,7 +104,7 @@ final class LedPartition implements StateLoading.Outcome {
             return;
         }
         isLoading = false;
-        lastStatus = null;
+        unloaded = null;
         LOG.info(
                 "{}: serves from offset {}, with {} open records",
                 leadership,
@@ -166,25 +169,23 @@ final class LedPartition implements StateLoading.Outcome {
                 && loaded.core.openCount() >= UNLOAD_RECORDS_MIN
                 && loaded.core.leasedCount() == 0
                 && loaded.isIdle()) {
-            lastStatus = loaded.core.status("", time);
-            lastStatusAtMs = time.nowMs();
+            unloaded = UnloadedQueue.of(loaded.core, leadership.partition.view(), time);
             loaded.close(ErrorCode.NOT_LEADER, leadership + " is unloaded");
             loaded = null;
         }
     }
 
-    /** For metrics. Of an unloaded state only the age moves on. */
-    Optional<QueueMetrics.Sample> sample(QueueTime time) {
-        TopicPartition name = leadership.partition.topicPartition();
-        if (loaded != null) {
-            QueueStatus status = loaded.core.status("", time);
-            return Optional.of(new QueueMetrics.Sample(leadership.queue, name, status, status.oldestAgeMs()));
+    void reloadIfOutdated(QueueTime time) {
+        if (unloaded != null && unloaded.isOutdated(leadership.partition.view(), time)) {
+            use(false, time);
         }
-        return Optional.ofNullable(lastStatus)
-                .map(status -> new QueueMetrics.Sample(
-                        leadership.queue,
-                        name,
-                        status,
-                        status.oldestAgeMs() == 0 ? 0 : status.oldestAgeMs() + time.nowMs() - lastStatusAtMs));
+    }
+
+    /** For metrics. */
+    Optional<QueueMetrics.Sample> sample(QueueTime time) {
+        return current()
+                .map(state -> state.core.status("", time))
+                .or(() -> Optional.ofNullable(unloaded).map(last -> last.status(leadership.partition.view(), time)))
+                .map(status -> new QueueMetrics.Sample(leadership.queue, leadership.partition.topicPartition(), status));
     }
 }

@@ -24,7 +24,11 @@ final class LoadedPartition {
     private final QueueMemory memory;
     private final CachedLog log;
     private final DeadLetterWriter deadLetters;
-    private final long leasesFromMs;
+
+    /** Until then a former leader's leases may run, if no worker has come yet. */
+    private long formerLeasesEndMs;
+
+    private long leasesFromMs = Long.MIN_VALUE;
     private int countedRecords;
 
     /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
@@ -41,10 +45,15 @@ final class LoadedPartition {
         core.cutAt(loaded.cutOffset());
         writer = new StateWriter(leadership, core, loaded.stored(), wake, fenced);
         deadLetters = new DeadLetterWriter(leadership, core, loaded.stored().getIncarnation(), wake);
-        leasesFromMs = leadership.loop.clock().nowMs() + (loaded.isTakenOver() ? RECLAIM_MS : 0);
+        formerLeasesEndMs = loaded.isTakenOver() ? leadership.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
     }
 
+    /** For the calls of workers. The first one begins the wait, as the state may be loaded before any knows the leader. */
     boolean awaitsReclaims(QueueTime time) {
+        if (time.nowMs() < formerLeasesEndMs) {
+            formerLeasesEndMs = Long.MIN_VALUE;
+            leasesFromMs = time.nowMs() + RECLAIM_MS;
+        }
         return time.nowMs() < leasesFromMs;
     }
 
@@ -60,7 +69,7 @@ final class LoadedPartition {
         log.tick(time.nowMs());
         deadLetters.flush(policy.deadLetterTopic());
         writer.flush(time.nowMs());
-        return awaitsReclaims(time) ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
+        return time.nowMs() < leasesFromMs ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
     }
 
     void countSent(int bytes) {

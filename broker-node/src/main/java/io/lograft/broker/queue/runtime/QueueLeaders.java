@@ -97,7 +97,7 @@ public final class QueueLeaders implements QueueCoordination {
                 cluster.image(), local, settings, peers, new QueueMemory(local.bytesMax()), this::hosted);
         store = new CoordinatorRuntime<>(
                 StoreQuestions.KIND,
-                (partition, inbox) -> new QueueStateShard(this::isDeleted),
+                (partition, inbox) -> new QueueStateShard(this::isDeleted, new LeaderReminders(context)),
                 local.loops(),
                 () -> true,
                 cluster.image());
@@ -226,6 +226,9 @@ public final class QueueLeaders implements QueueCoordination {
         CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
         if (request.hasDeadLetters()) {
             appendDeadLetters(request, answer);
+        } else if (request.hasReminder()) {
+            onLoop(request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));
+            answer.complete(AskAboutQueueResponse.getDefaultInstance());
         } else if (request.hasCommand()) {
             QueueMessages.command(request.getCommand())
                     .ifPresentOrElse(

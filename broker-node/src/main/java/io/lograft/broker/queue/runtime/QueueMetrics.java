@@ -9,7 +9,7 @@ import java.util.List;
 /** The metrics of the queues that this broker has loaded. */
 final class QueueMetrics {
     /** One partition of a queue. */
-    record Sample(String queue, TopicPartition partition, QueueStatus status, long oldestAgeMs) {}
+    record Sample(String queue, TopicPartition partition, QueueStatus status) {}
 
     private QueueMetrics() {}
 
@@ -29,7 +29,7 @@ final class QueueMetrics {
             records.add(status.delayed(), queue, topic, partition, "delayed");
             records.add(status.behind(), queue, topic, partition, "behind");
             records.add(status.dying(), queue, topic, partition, "dying");
-            oldest.add(sample.oldestAgeMs() / 1_000.0, queue, topic, partition);
+            oldest.add(status.oldestAgeMs() / 1_000.0, queue, topic, partition);
             dead.add(status.dead(), queue, topic, partition);
             expired.add(status.expired(), queue, topic, partition);
         }

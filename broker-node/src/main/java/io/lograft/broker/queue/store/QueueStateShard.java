@@ -29,6 +29,8 @@ import java.util.Optional;
  */
 public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, AskAboutQueueResponse> {
     private static final int READ_BYTES = 1 << 20;
+    private static final long REMIND_EVERY_MS = 5_000;
+    private static final long REMIND_ALL_EVERY_MS = 60_000;
     private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();
 
     /** Tells whether a topic that the metadata had at this index is deleted. */
@@ -36,11 +38,24 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         boolean isDeleted(ByteString topicId, long metadataIndex);
     }
 
+    /** The leaders of the partitions that queues read. A new one does not know which queues those are. */
+    public interface PartitionLeaders {
+        /** The partition's leader epoch in the newest metadata, or -1. */
+        int epochOf(QueueLogKey key);
+
+        /** Tells the leader that this state exists. The message may be lost. */
+        void remind(QueueLogKey key);
+    }
+
     private final StoredQueues stored = new StoredQueues();
     private final Deletions deletions;
+    private final PartitionLeaders leaders;
+    private long remindAtMs;
+    private long remindAllAtMs;
 
-    public QueueStateShard(Deletions deletions) {
+    public QueueStateShard(Deletions deletions, PartitionLeaders leaders) {
         this.deletions = deletions;
+        this.leaders = leaders;
     }
 
     @Override
@@ -50,6 +65,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
 
     @Override
     public void loaded(ShardTurn<AskAboutQueueResponse> turn) {
+        remindAtMs = turn.nowMs() + REMIND_EVERY_MS;
+        remindAllAtMs = remindAtMs;
         sweep(turn);
     }
 
@@ -77,7 +94,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
             case RESET -> reset(key, request.getReset(), turn);
             case ENROL -> enrol(request.getQueue(), request.getEnrol(), turn);
             case FORGET -> forget(request.getQueue(), request.getForget().getNamesList(), turn);
-            case COMMAND, DEAD_LETTERS, KIND_NOT_SET ->
+            case COMMAND, DEAD_LETTERS, REMINDER, KIND_NOT_SET ->
                 StoreQuestions.KIND.refusal(ErrorCode.INVALID_REQUEST, "that is no question for the store");
         };
         turn.reply(requestId, answer);
@@ -220,12 +237,24 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 ErrorCode.FENCED_LEADER_EPOCH, "the queue's state was loaded by a later leader, reset or deleted");
     }
 
-    /** The store has no timers. */
+    /**
+     * Reminds the leaders that have not loaded their state. Now and then it reminds all, as a leader may also drop a state
+     * within its epoch: after a reset, or if a load fails.
+     */
     @Override
-    public void tick(ShardTurn<AskAboutQueueResponse> turn) {}
+    public void tick(ShardTurn<AskAboutQueueResponse> turn) {
+        boolean isForAll = turn.nowMs() >= remindAllAtMs;
+        remindAtMs = turn.nowMs() + REMIND_EVERY_MS;
+        remindAllAtMs = isForAll ? turn.nowMs() + REMIND_ALL_EVERY_MS : remindAllAtMs;
+        stored.heads().forEach((key, head) -> {
+            if (!head.getState().isEmpty() && (isForAll || leaders.epochOf(key) > head.getLeaderEpoch())) {
+                leaders.remind(key);
+            }
+        });
+    }
 
     @Override
     public long nextDeadlineMs() {
-        return Long.MAX_VALUE;
+        return remindAtMs;
     }
 }

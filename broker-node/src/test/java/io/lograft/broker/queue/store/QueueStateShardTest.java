@@ -8,6 +8,7 @@ import io.lograft.broker.coordinator.ShardTurn;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueLoad;
+import io.lograft.proto.v1.QueueLogKey;
 import io.lograft.proto.v1.QueuePage;
 import io.lograft.proto.v1.QueuePagesRead;
 import io.lograft.proto.v1.QueueReset;
@@ -24,15 +25,32 @@ final class QueueStateShardTest {
 
     private final List<ShardRecord> log = new ArrayList<>();
     private final Turn turn = new Turn();
+    private final OneLeader leaders = new OneLeader();
+    private long nowMs;
     private boolean isTopicDeleted;
-    private QueueStateShard shard = new QueueStateShard((topic, index) -> isTopicDeleted);
+    private QueueStateShard shard = new QueueStateShard((topic, index) -> isTopicDeleted, leaders);
+
+    private static final class OneLeader implements QueueStateShard.PartitionLeaders {
+        int epoch;
+        int reminderCount;
+
+        @Override
+        public int epochOf(QueueLogKey key) {
+            return epoch;
+        }
+
+        @Override
+        public void remind(QueueLogKey key) {
+            reminderCount++;
+        }
+    }
 
     private final class Turn implements ShardTurn<AskAboutQueueResponse> {
         AskAboutQueueResponse answer;
 
         @Override
         public long nowMs() {
-            return 0;
+            return nowMs;
         }
 
         @Override
@@ -96,7 +114,7 @@ final class QueueStateShardTest {
     }
 
     private void failOver() throws IOException {
-        shard = new QueueStateShard((topic, index) -> isTopicDeleted);
+        shard = new QueueStateShard((topic, index) -> isTopicDeleted, leaders);
         for (ShardRecord record : log) {
             shard.replay(record);
         }
@@ -181,5 +199,25 @@ final class QueueStateShardTest {
         shard.sweep(turn);
 
         assertThat(liveKeyCount()).isZero();
+    }
+
+    private int remindersWithin(long ms) {
+        leaders.reminderCount = 0;
+        for (long untilMs = nowMs + ms; shard.nextDeadlineMs() <= untilMs; shard.tick(turn)) {
+            nowMs = shard.nextDeadlineMs();
+        }
+        return leaders.reminderCount;
+    }
+
+    @Test
+    void aNewLeaderIsRemindedUntilItLoadsAndAnyOtherOnceAMinute() throws IOException {
+        write(load(0), 1, 0, STATE);
+        failOver();
+        assertThat(remindersWithin(65_000)).isEqualTo(2);
+
+        leaders.epoch = 1;
+        assertThat(remindersWithin(10_000)).isEqualTo(2);
+        load(1);
+        assertThat(remindersWithin(10_000)).isZero();
     }
 }

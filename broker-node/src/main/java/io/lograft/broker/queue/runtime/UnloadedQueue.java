@@ -1,0 +1,44 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.QueuePartition;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.replica.runtime.ReadView;
+
+/**
+ * What the metrics show of a partition whose state was unloaded. Nobody works on it, so its records only grow older and
+ * more.
+ *
+ * @param highWatermark of the log when it was unloaded
+ * @param nextDueInMs from then until its next record is due; Long.MAX_VALUE for never
+ */
+record UnloadedQueue(QueueStatus last, long atMs, long highWatermark, long nextDueInMs) {
+
+    static UnloadedQueue of(QueuePartition core, ReadView view, QueueTime time) {
+        return new UnloadedQueue(core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
+    }
+
+    /** True if only the state can tell the age: the oldest record is deleted, or none waited and one may wait now. */
+    boolean isOutdated(ReadView view, QueueTime time) {
+        boolean mayWait = view.highWatermark() > highWatermark || time.nowMs() - atMs >= nextDueInMs;
+        return view.logStartOffset() > last.startOffset() || (last.oldestAgeMs() == 0 && mayWait);
+    }
+
+    /** New records count as ready. */
+    QueueStatus status(ReadView view, QueueTime time) {
+        long added = Math.max(0, view.highWatermark() - highWatermark);
+        return new QueueStatus(
+                last.startOffset(),
+                last.endOffset() + added,
+                last.ready() + added,
+                last.leased(),
+                last.waiting(),
+                last.delayed(),
+                last.behind(),
+                last.dying(),
+                last.dead(),
+                last.expired(),
+                last.oldestAgeMs() == 0 ? 0 : last.oldestAgeMs() + time.nowMs() - atMs,
+                last.obstacle());
+    }
+}
