@@ -15,8 +15,10 @@ public enum MemoryUse {
     OPEN_CALLS(Area.HEAP, 12, 5),
     KAFKA_REQUESTS(Area.HEAP, 52, 20),
     PRODUCE_APPENDED(Area.HEAP, 10, 4),
-    PRODUCE_WAITING(Area.HEAP, 16, 15),
+    PRODUCE_WAITING(Area.HEAP, 16, 10),
     LOG_TAILS(Area.HEAP, 4, 20),
+    /** The smallest heap has nothing left for them, so there queues take their minimum from the broker's own part. */
+    QUEUES(Area.HEAP, 0, 9),
     HTTP_RESPONSES(Area.HEAP, 2, 1),
 
     /** One user's share takes a record of 64 MiB. */

@@ -4,6 +4,7 @@ import io.lograft.broker.api.quorum.QuorumMessages;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.GroupConfig;
 import io.lograft.broker.app.config.TransactionConfig;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.coordinator.CoordinatorTopic;
@@ -45,7 +46,7 @@ public record SharedServices(
         PartitionChanges changes,
         QuorumReader quorum) {
     private static final long PRODUCE_IN_FLIGHT_BYTES = 64L << 20;
-    private static final int HEAP_PER_QUEUE_BYTE = 10;
+    private static final long QUEUE_BYTES_MIN = 16L << 20;
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
 
@@ -91,7 +92,7 @@ public record SharedServices(
                                 reader,
                                 offsets,
                                 threads.queue(),
-                                Runtime.getRuntime().maxMemory() / HEAP_PER_QUEUE_BYTE)),
+                                Math.max(QUEUE_BYTES_MIN, MemoryUse.QUEUES.bytesOfThisProcess()))),
                 new PartitionChanges(state, session::submit),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }
