@@ -506,8 +506,10 @@ final class BrokerArchitectureTest {
             ROOT + "group.runtime",
             ROOT + "log.io",
             ROOT + "log.state",
+            ROOT + "queue",
             ROOT + "report",
             "io.lograft.metadata.ratis",
+            MESSAGES,
             RECORD,
             PROTOBUF);
 

@@ -74,8 +74,16 @@ record PartitionContext(
 
     /** True for a partition of the group log. */
     boolean isGroupLog() {
+        return isOfTopic(FileNames.GROUP_LOG);
+    }
+
+    boolean isQueueLog() {
+        return isOfTopic(FileNames.QUEUE_LOG);
+    }
+
+    private boolean isOfTopic(String topic) {
         String name = FileNames.of(directory);
-        return FileNames.isPartition(name) && FileNames.topic(name).equals(FileNames.GROUP_LOG);
+        return FileNames.isPartition(name) && FileNames.topic(name).equals(topic);
     }
 
     boolean isActive(long base) {

@@ -243,6 +243,8 @@ final class SegmentDump {
             BatchDocuments.transactionNumber(record).ifPresent(number -> document.with("coordinatorEpoch", number));
         } else if (surroundings.isGroupLog() && record.hasKey()) {
             document.with("group", group(record));
+        } else if (surroundings.isQueueLog() && record.hasKey()) {
+            document.with("queue", QueueLogDocuments.of(record));
         }
         return document;
     }

@@ -25,6 +25,15 @@ public final class Document {
         return new Document(kind);
     }
 
+    /** A value that is a map in this order, to which more may be added. */
+    public static Map<String, Object> fields(Object... namesAndValues) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return fields;
+    }
+
     public Document with(String name, Object value) {
         values.put(name, value);
         return this;

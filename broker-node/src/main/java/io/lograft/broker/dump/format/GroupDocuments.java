@@ -1,8 +1,9 @@
 package io.lograft.broker.dump.format;
 
+import static io.lograft.broker.dump.format.Document.fields;
+
 import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupRecord;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,14 +138,6 @@ public final class GroupDocuments {
                 fields("type", "transaction-ended", "groupId", ended.groupId(), "producerId", ended.producerId());
         fields.put("isRemoved", ended.number().isEmpty());
         ended.number().ifPresent(number -> fields.put("transactionNumber", number));
-        return fields;
-    }
-
-    private static Map<String, Object> fields(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
-        }
         return fields;
     }
 }
