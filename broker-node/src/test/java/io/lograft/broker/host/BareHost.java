@@ -6,6 +6,7 @@ import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -46,5 +47,10 @@ public final class BareHost {
     /** For a test that runs the loop itself. */
     public static CompletableFuture<?> beginStop(ReplicaHost host, PartitionId id) {
         return host.stop(id);
+    }
+
+    /** Stops the replica and deletes its log, for the same kind of test. */
+    public static CompletableFuture<?> beginDelete(ReplicaHost host, PartitionId id, TopicPartition name) {
+        return host.stop(id).thenCompose(stopped -> host.delete(name, id.topic()));
     }
 }

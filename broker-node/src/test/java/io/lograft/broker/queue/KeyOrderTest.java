@@ -105,6 +105,21 @@ final class KeyOrderTest {
     }
 
     @Test
+    void twoKeysWithOneHashBothKeepTheirOrderAlsoFromBehind() {
+        List<String> keys = List.of("8yn0iYCKYHlIj4-BwPqk", "GReLUrM4wMqfg9yzV3KQ");
+        assertThat(KeyHashes.of(key(keys.get(0)))).isEqualTo(KeyHashes.of(key(keys.get(1))));
+        queue.log.appendMany(300, index -> keys.get(index % 2));
+        queue.log.append("other");
+
+        queue.settle(one, Settlement.Kind.RETRY, queue.take(one, 1));
+        assertThat(queue.drain(two)).containsExactly(300L);
+        queue.failOver();
+        queue.pass(1_000);
+
+        assertThat(queue.drain(sdk)).isEqualTo(LongStream.range(0, 300).boxed().toList());
+    }
+
+    @Test
     void singleRecordsOfACompressedBatchComeInOrder() {
         queue.log.appendCompressed(
                 IntStream.range(0, 1_000).mapToObj(index -> "k" + index % 3).toArray(String[]::new));

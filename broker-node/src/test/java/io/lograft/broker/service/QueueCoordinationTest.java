@@ -28,6 +28,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;
@@ -80,12 +81,12 @@ final class QueueCoordinationTest {
     private void produce(PartitionId to, String key, int valueBytes, RecordHeader... headers) {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         builder.append(cluster.wallMs(), bytes(key), new byte[valueBytes], List.of(headers));
-        produce(to, builder);
+        produce(to, builder, Compression.NONE);
     }
 
-    private void produce(PartitionId to, BatchBuilder builder) {
+    private void produce(PartitionId to, BatchBuilder builder, Compression compression) {
         CompletableFuture<ProduceOutcome> outcome = new CompletableFuture<>();
-        ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
+        ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(compression)));
         cluster.leaderOf(to)
                 .intake()
                 .accept(
@@ -308,6 +309,72 @@ final class QueueCoordinationTest {
                 .contains("too large");
     }
 
+    @Test
+    void aDeadLetterWaitsForRoomOnAFullDiskWhileOtherKeysGoOn() throws IOException {
+        set("share.order", "key");
+        set("errors.deadletterqueue.topic.name", "dlq.billing");
+        PartitionId letters = createDeadLetterTopic();
+        List.of("a", "a", "b").forEach(this::produce);
+        QueueWorker worker = worker("one");
+        take(worker);
+        for (TransactionalCluster.Member member : cluster.members()) {
+            member.disk().capacityBytes(1L << 30);
+            member.room().withhold(1L << 30);
+        }
+        cluster.pass(2_000);
+
+        assertThat(settle(worker, 0, Settlement.Kind.REJECT)).isEqualTo(ErrorCode.NONE);
+        cluster.pass(2_000);
+        assertThat(take(worker).first()).isEqualTo(2);
+        assertThat(settle(worker, 2, Settlement.Kind.ACCEPT)).isEqualTo(ErrorCode.NONE);
+        assertThat(status().dying()).isEqualTo(1);
+        assertThat(status().obstacle()).contains("dead letters cannot be written");
+
+        cluster.members().forEach(member -> member.room().withhold(0));
+        assertThat(take(worker).first()).isEqualTo(1);
+        assertThat(records(letters)).hasSize(1);
+        assertThat(status().obstacle()).isEmpty();
+    }
+
+    @Test
+    void aRecreatedTopicStartsAtItsFirstRecordAndInheritsNothing() {
+        set("share.auto.offset.reset", "latest");
+        run(partition, new QueueCommand.Start());
+        produce("old");
+        QueueWorker before = worker("one");
+        settle(before, take(before).first(), Settlement.Kind.RETRY);
+
+        cluster.deleteTopic("orders");
+        PartitionId recreated = new PartitionId(cluster.createTopic("orders", 3), partition.partition());
+        produce(recreated, "new", 1);
+        QueueWorker after =
+                cluster.leaderOf(recreated).queues().open(QUEUE, "one", WorkerKind.NATIVE, QueueWorker.Listener.NONE);
+
+        List<Acquired> got = cluster.await(after.acquire(new Demand(List.of(recreated), 9, 1 << 20, true, 20_000)));
+        assertThat(got.getFirst().spans()).containsExactly(new LeasedSpan(0, 0, 1));
+    }
+
+    @Test
+    void aBatchThatIsLeasedRecordByRecordIsReadAndDecodedOnce() {
+        set("share.order", "key");
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), bytes("k" + index % 3), null));
+        produce(partition, builder, Compression.GZIP);
+        QueueWorker worker = worker("one");
+        ByteBuffer shared = cluster.await(fetch(worker)).getFirst().batches().getFirst();
+        settle(worker, 0, Settlement.Kind.ACCEPT);
+
+        // From here on, only what was decoded before can tell the keys.
+        byte[] damage = new byte[shared.remaining() - BatchHeader.SIZE_BYTES];
+        shared.put(shared.position() + BatchHeader.SIZE_BYTES, damage);
+        for (long offset = 1; offset < 1_000; offset++) {
+            Acquired got = cluster.await(fetch(worker)).getFirst();
+            assertThat(got.batches()).containsExactly(shared);
+            assertThat(got.spans()).containsExactly(new LeasedSpan(offset, offset, 1));
+            settle(worker, offset, Settlement.Kind.ACCEPT);
+        }
+    }
+
     private PartitionId createDeadLetterTopic() {
         PartitionId id = new PartitionId(new TopicId(9, 9), 0);
         cluster.metadata.carryOut(new MetadataCommand.CreateTopic(
@@ -408,7 +475,7 @@ final class QueueCoordinationTest {
         RecordHeader delay = new RecordHeader("lograft-deliver-at", bytes(Long.toString(cluster.wallMs() + 400_000)));
         BatchBuilder builder = new BatchBuilder(1 << 20);
         IntStream.range(0, 1_000).forEach(index -> builder.append(cluster.wallMs(), null, null, List.of(delay)));
-        produce(partition, builder);
+        produce(partition, builder, Compression.NONE);
         run(partition, new QueueCommand.Start());
 
         cluster.pass(350_000);

@@ -225,6 +225,15 @@ final class TransactionalCluster implements Clock {
         return id;
     }
 
+    void deleteTopic(String name) {
+        TopicImage topic = metadata.image().topic(name).orElseThrow();
+        for (int number = 0; number < topic.partitions().size(); number++) {
+            PartitionId id = new PartitionId(topic.id(), number);
+            await(BareHost.beginDelete(leaderOf(id).host(), id, new TopicPartition(name, number)));
+        }
+        metadata.carryOut(new MetadataCommand.DeleteTopic(name, Optional.empty()));
+    }
+
     /** Opens the replicas that the metadata name. */
     void openReplicas() {
         for (TopicImage topic : metadata.image().topics()) {
