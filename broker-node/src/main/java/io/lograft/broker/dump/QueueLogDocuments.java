@@ -86,7 +86,10 @@ final class QueueLogDocuments {
     private static Map<String, Object> page(StoredPage page) {
         return fields(
                 "records", page.records().stream().map(QueueLogDocuments::open).toList(),
-                "keysBehind", page.keysBehind().stream().map(QueueLogDocuments::behind).toList());
+                "keysBehind",
+                        page.keysBehind().stream()
+                                .map(QueueLogDocuments::behind)
+                                .toList());
     }
 
     private static Map<String, Object> open(StoredPage.StoredRecord record) {

@@ -12,7 +12,13 @@ import java.nio.ByteBuffer;
  * @param letterPartition the partition of their topic that dead letters are written to, or -1
  */
 public record QueueHead(
-        long next, int lastEpoch, ScanRules rules, long lastSequence, long deadCount, long expiredCount, int letterPartition) {
+        long next,
+        int lastEpoch,
+        ScanRules rules,
+        long lastSequence,
+        long deadCount,
+        long expiredCount,
+        int letterPartition) {
     private static final int SIZE_BYTES = 42;
     private static final int ORDERED = 1;
     private static final int DELAYS = 2;
@@ -34,7 +40,8 @@ public record QueueHead(
                 .putInt(lastEpoch)
                 .putLong(lastSequence)
                 .putLong(deadCount)
-                .putLong(expiredCount).putInt(letterPartition)
+                .putLong(expiredCount)
+                .putInt(letterPartition)
                 .array();
     }
 
@@ -46,6 +53,13 @@ public record QueueHead(
                 (flags & ORDERED) != 0,
                 (flags & DELAYS) != 0,
                 (flags & COMMITTED) != 0 ? Isolation.COMMITTED : Isolation.UNCOMMITTED);
-        return new QueueHead(bytes.getLong(), bytes.getInt(), rules, bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getInt());
+        return new QueueHead(
+                bytes.getLong(),
+                bytes.getInt(),
+                rules,
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getInt());
     }
 }

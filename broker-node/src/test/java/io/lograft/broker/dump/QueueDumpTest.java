@@ -23,9 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class QueueDumpTest {
     private static final ByteString TOPIC_ID = ByteString.copyFrom(new TopicId(1, 2).toBytes());
-    private static final QueueLogKey HEAD =
-            QueueLogKey.newBuilder().setQueue("billing").setTopicId(TOPIC_ID).setPartition(3).build();
-    private static final QueueLogKey PAGE = HEAD.toBuilder().setIncarnation(9).setPage(1).build();
+    private static final QueueLogKey HEAD = QueueLogKey.newBuilder()
+            .setQueue("billing")
+            .setTopicId(TOPIC_ID)
+            .setPartition(3)
+            .build();
+    private static final QueueLogKey PAGE =
+            HEAD.toBuilder().setIncarnation(9).setPage(1).build();
 
     /** Slot 2 has failed once, and a key is behind from slot 5 on with 7 records. */
     private static final String PAGE_HEX = "01" + "0000000000000004" + "00".repeat(24) + "020001" + "05"
@@ -43,16 +47,29 @@ final class QueueDumpTest {
     private List<String> dumped() throws IOException {
         Path partition = Files.createDirectory(root.resolve("__share_group_state-0"));
         Files.write(partition.resolve("00000000000000000000.log"), batch.build(BatchOptions.plain(Compression.NONE)));
-        return Dumps.run(partition.toFile(), options -> options.withRecords().asJson()).kind("record");
+        return Dumps.run(partition.toFile(), options -> options.withRecords().asJson())
+                .kind("record");
     }
 
     @Test
     void decodesTopicsHeadsPagesAndTombstones() throws IOException {
         QueueHead head = QueueHead.at(300, 4, new ScanRules(true, false, Isolation.COMMITTED));
         add(
-                QueueLogKey.newBuilder().setQueue("billing").setTopicName("orders").build(),
-                QueueTopicValue.newBuilder().setTopicId(TOPIC_ID).setPartitionCount(6).build().toByteArray());
-        add(HEAD, QueueHeadValue.newBuilder().setState(ByteString.copyFrom(head.encode())).build().toByteArray());
+                QueueLogKey.newBuilder()
+                        .setQueue("billing")
+                        .setTopicName("orders")
+                        .build(),
+                QueueTopicValue.newBuilder()
+                        .setTopicId(TOPIC_ID)
+                        .setPartitionCount(6)
+                        .build()
+                        .toByteArray());
+        add(
+                HEAD,
+                QueueHeadValue.newBuilder()
+                        .setState(ByteString.copyFrom(head.encode()))
+                        .build()
+                        .toByteArray());
         add(PAGE, HexFormat.of().parseHex(PAGE_HEX));
         add(PAGE, null);
 

@@ -270,7 +270,9 @@ final class QueueCoordinationTest {
 
         // The letter is written, but the store does not learn that before the restart. The topic grows meanwhile.
         PartitionId letters = createDeadLetterTopic();
-        cluster.isLost = message -> message instanceof AskAboutQueueRequest request && request.hasWrite() && cluster.replica(letters).view().highWatermark() > 0;
+        cluster.isLost = message -> message instanceof AskAboutQueueRequest request
+                && request.hasWrite()
+                && cluster.replica(letters).view().highWatermark() > 0;
         cluster.pass(2_000);
         assertThat(records(letters)).hasSize(1);
         cluster.metadata.carryOut(new MetadataCommand.AddPartitions("dlq.billing", 3, 0));
@@ -280,8 +282,13 @@ final class QueueCoordinationTest {
         cluster.pass(1_000);
 
         assertThat(status().dead()).isEqualTo(1);
-        assertThat(partition.partition()).as("the partition that a new letter goes to").isPositive();
-        assertThat(cluster.replica(new PartitionId(letters.topic(), partition.partition())).view().highWatermark()).isZero();
+        assertThat(partition.partition())
+                .as("the partition that a new letter goes to")
+                .isPositive();
+        assertThat(cluster.replica(new PartitionId(letters.topic(), partition.partition()))
+                        .view()
+                        .highWatermark())
+                .isZero();
         assertThat(records(letters)).singleElement().satisfies(letter -> {
             assertThat(letter.key()).isEqualTo(bytes("a"));
             assertThat(letter.value()).hasSize(3);
@@ -438,7 +445,8 @@ final class QueueCoordinationTest {
 
     /** The partition gets a new leader epoch, and all brokers forget what they had loaded. */
     private void failOver() {
-        cluster.metadata.restart(cluster.metadata.image().partition(partition).orElseThrow().leader());
+        cluster.metadata.restart(
+                cluster.metadata.image().partition(partition).orElseThrow().leader());
         cluster.restartAll();
     }
 

@@ -61,9 +61,12 @@ final class DeadLetterWriter {
         } else {
             boolean copies =
                     leadership.context.settings().of(image, leadership.queue, SettingTable.SHARE_DEAD_LETTER_COPY);
-            DeadLetterBatch.Content content = copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED;
+            DeadLetterBatch.Content content =
+                    copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED;
             OptionalInt target = core.routeDeadLetters(
-                    letters, leadership.partition.id().partition(), topic.partitions().size());
+                    letters,
+                    leadership.partition.id().partition(),
+                    topic.partitions().size());
             // Without a target, the write that it waits for brings the next round.
             isBusy = target.isPresent();
             target.ifPresent(number -> send(new PartitionId(topic.id(), number), letters, content));

@@ -13,13 +13,19 @@ import io.lograft.proto.v1.QueueLogKey;
 record LeaderReminders(QueueContext context) implements QueueStateShard.PartitionLeaders {
     @Override
     public int epochOf(QueueLogKey key) {
-        return context.image().get().partition(partition(key)).map(PartitionImage::leaderEpoch).orElse(-1);
+        return context.image()
+                .get()
+                .partition(partition(key))
+                .map(PartitionImage::leaderEpoch)
+                .orElse(-1);
     }
 
     @Override
     public void remind(QueueLogKey key) {
         var unused = context.peers()
-                .askLeader(QueueMessages.about(key.getQueue(), partition(key)).setReminder(true).build());
+                .askLeader(QueueMessages.about(key.getQueue(), partition(key))
+                        .setReminder(true)
+                        .build());
     }
 
     private static PartitionId partition(QueueLogKey key) {

@@ -186,6 +186,7 @@ final class LedPartition implements StateLoading.Outcome {
         return current()
                 .map(state -> state.core.status("", time))
                 .or(() -> Optional.ofNullable(unloaded).map(last -> last.status(leadership.partition.view(), time)))
-                .map(status -> new QueueMetrics.Sample(leadership.queue, leadership.partition.topicPartition(), status));
+                .map(status ->
+                        new QueueMetrics.Sample(leadership.queue, leadership.partition.topicPartition(), status));
     }
 }
