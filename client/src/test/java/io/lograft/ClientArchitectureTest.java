@@ -111,11 +111,31 @@ final class ClientArchitectureTest {
                     "java..");
 
     @ArchTest
+    static final ArchRule WORKERS_STAND_ON_TRANSPORT = classes()
+            .that()
+            .resideInAPackage("io.lograft.client.transport.queue")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.client.transport..",
+                    "io.lograft.client.core",
+                    "io.lograft.client.core.queue",
+                    "io.lograft.model",
+                    "io.lograft.record",
+                    "io.lograft.wire",
+                    "io.lograft.proto.v1",
+                    "io.grpc",
+                    "com.google.protobuf",
+                    "org.slf4j",
+                    "java..");
+
+    @ArchTest
     static final ArchRule THE_API_STANDS_ON_BOTH = classes()
             .that()
             .resideInAnyPackage(
                     "io.lograft.client",
                     "io.lograft.client.group",
+                    "io.lograft.client.queue",
                     "io.lograft.client.reassign",
                     "io.lograft.client.storage")
             .should()
@@ -124,6 +144,7 @@ final class ClientArchitectureTest {
                     "io.lograft.client",
                     "io.lograft.client.assign",
                     "io.lograft.client.group",
+                    "io.lograft.client.queue",
                     "io.lograft.client.reassign",
                     "io.lograft.client.storage",
                     "io.lograft.client.serde",

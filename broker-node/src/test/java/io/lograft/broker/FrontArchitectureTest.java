@@ -204,6 +204,23 @@ final class FrontArchitectureTest {
             PROTOBUF);
 
     @ArchTest
+    static final ArchRule QUEUE_SERVICE = mayUseOnly(
+            "api.queue",
+            ROOT + "access",
+            ROOT + "transport",
+            ROOT + "api",
+            ROOT + "concurrent",
+            ROOT + "service",
+            ROOT + "group",
+            ROOT + "queue",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
+
+    @ArchTest
     static final ArchRule GROUP_SERVICE = mayUseOnly(
             "api.group",
             ROOT + "access",
@@ -414,6 +431,7 @@ final class FrontArchitectureTest {
             ROOT + "transport",
             ROOT + "concurrent",
             "io.lograft.client",
+            "io.lograft.client.queue",
             "com.google.re2j",
             WIRE,
             RECORD,

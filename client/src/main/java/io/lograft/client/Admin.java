@@ -3,6 +3,7 @@ package io.lograft.client;
 import static io.lograft.client.AdminCalls.join;
 
 import io.lograft.client.group.Groups;
+import io.lograft.client.queue.Queues;
 import io.lograft.client.reassign.ReassignmentCalls;
 import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.client.reassign.ReassignmentOutcome;
@@ -65,6 +66,17 @@ public final class Admin {
     /** The operations on consumer groups. */
     public Groups groups() {
         return groups;
+    }
+
+    /** The operations on queues. */
+    public Queues queues() {
+        Duration timeout = Duration.ofMillis(timeoutMs);
+        ConsumerOptions options = ConsumerOptions.builder()
+                .autoCommit(Duration.ZERO)
+                .offsetReset(OffsetReset.EARLIEST)
+                .build();
+        return new Queues(
+                session, this, group -> new Consumer(session, group, options, timeout, ReadMemory.UNBOUNDED), timeout);
     }
 
     /** Transactional ids, and the transactions that hold readers back. */

@@ -1,6 +1,9 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ServerAddress;
+import io.lograft.client.queue.QueueConsumer;
+import io.lograft.client.queue.QueueOptions;
+import io.lograft.client.queue.Queues;
 import io.lograft.client.serde.Deserializer;
 import io.lograft.client.serde.Serializer;
 import io.lograft.client.serde.TypedConsumer;
@@ -44,6 +47,7 @@ public final class Lograft implements AutoCloseable {
     private final ConcurrentLinkedQueue<Consumer> consumers = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<TransactionalProducer> transactionalProducers = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<ExactlyOnceStage> stages = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<QueueConsumer> workers = new ConcurrentLinkedQueue<>();
     private final Admin admin;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -199,6 +203,25 @@ public final class Lograft implements AutoCloseable {
         return consumer;
     }
 
+    /** A worker of a queue, with defaults. It joins the queue when it subscribes. */
+    public QueueConsumer queue(String name) {
+        return queue(name, QueueOptions.defaults());
+    }
+
+    /** A worker of a queue; several may be open at once. */
+    public QueueConsumer queue(String name, QueueOptions queueOptions) {
+        checkOpen();
+        workers.removeIf(QueueConsumer::isClosed);
+        QueueConsumer worker = new QueueConsumer(session, queues(), ConsumerRecord::new, name, queueOptions);
+        workers.add(worker);
+        return worker;
+    }
+
+    /** The operations on queues. */
+    public Queues queues() {
+        return admin.queues();
+    }
+
     /** The admin client, always the same one. */
     public Admin admin() {
         return admin;
@@ -208,6 +231,8 @@ public final class Lograft implements AutoCloseable {
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
+            // Handlers that are still running may need the producers.
+            workers.forEach(QueueConsumer::close);
             stages.forEach(ExactlyOnceStage::close);
             transactionalProducers.forEach(TransactionalProducer::close);
             producers.forEach(Producer::close);

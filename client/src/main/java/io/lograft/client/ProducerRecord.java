@@ -2,6 +2,8 @@ package io.lograft.client;
 
 import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +24,8 @@ public final class ProducerRecord {
 
     /** The time of sending. */
     public static final long NOW = -1;
+
+    private static final String DELIVER_AT = "lograft-deliver-at";
 
     private final String topic;
     private final int partition;
@@ -109,6 +113,19 @@ public final class ProducerRecord {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.add(new RecordHeader(name, headerValue));
         return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs);
+    }
+
+    /** The same, which queues deliver no earlier than this. Consumers get it at once, with a header. */
+    public ProducerRecord deliverAt(Instant time) {
+        List<RecordHeader> more = new ArrayList<>(headers);
+        more.removeIf(header -> header.key().equals(DELIVER_AT));
+        more.add(new RecordHeader(DELIVER_AT, utf8(Long.toString(Math.max(0, time.toEpochMilli())))));
+        return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs);
+    }
+
+    /** Like {@link #deliverAt}, counted from this call. */
+    public ProducerRecord deliverAfter(Duration delay) {
+        return deliverAt(Instant.now().plus(delay));
     }
 
     private static byte[] utf8(String text) {

@@ -39,7 +39,7 @@ class PublicApiTest {
     private static String signatures() throws IOException {
         return signatures("io.lograft.client") + "\n" + signatures("io.lograft.client.assign") + "\n"
                 + signatures("io.lograft.client.group") + "\n" + signatures("io.lograft.client.reassign") + "\n"
-                + signatures("io.lograft.client.serde");
+                + signatures("io.lograft.client.serde") + "\n" + signatures("io.lograft.client.queue");
     }
 
     private static String signatures(String packageName) throws IOException {

@@ -1,6 +1,7 @@
 package io.lograft.broker.gateway;
 
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
@@ -21,10 +22,16 @@ import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishOneResponse;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.SettleOneResponse;
 import io.lograft.proto.v1.SubscribeRequest;
 import io.lograft.proto.v1.SubscribeResponse;
 import io.lograft.proto.v1.TransactRequest;
 import io.lograft.proto.v1.TransactResponse;
+import io.lograft.proto.v1.WorkRequest;
+import io.lograft.proto.v1.WorkResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireIsolation;
 import java.util.Map;
@@ -56,6 +63,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private static final int RESPONSE_BYTES_MAX = 3 << 20;
 
     private final RecordGateway gateway;
+    private final QueueGateway queues;
     private final Budgets budgets;
     private final ReadBudget reading;
     private final CallPlaces publishCalls;
@@ -63,6 +71,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private final CallPlaces fetchCalls;
     private final CallPlaces subscribeStreams;
     private final Set<SubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
+    private final Set<WorkSession> workSessions = ConcurrentHashMap.newKeySet();
     private final Set<PublishSession> publishSessions = ConcurrentHashMap.newKeySet();
 
     /**
@@ -74,7 +83,17 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this(new SdkGateway(clients), budgets, reading, fatal);
     }
 
-    LogServiceApi(RecordGateway gateway, Budgets budgets, ReadBudget reading, Consumer<Throwable> fatal) {
+    private LogServiceApi(SdkGateway gateway, Budgets budgets, ReadBudget reading, Consumer<Throwable> fatal) {
+        this(gateway, new QueueGateway(gateway::clientOf), budgets, reading, fatal);
+    }
+
+    LogServiceApi(
+            RecordGateway gateway,
+            QueueGateway queues,
+            Budgets budgets,
+            ReadBudget reading,
+            Consumer<Throwable> fatal) {
+        this.queues = queues;
         this.gateway = gateway;
         this.budgets = budgets;
         this.reading = reading;
@@ -219,9 +238,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
         SubscribeSession session =
                 new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
-        Optional<Identity> user = Callers.current()
-                .filter(caller -> caller.gatekeeper().isEnforcing())
-                .map(Caller::identity);
+        Optional<Identity> user = judgedUser();
         Runnable serving = () -> {
             try (ReadBudget.Reading memory = reading.open(tenant)) {
                 new SubscribeRun(session, start -> gateway.reader(start, user, memory)).run();
@@ -239,6 +256,51 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
             released.run();
             session.complete();
         });
+    }
+
+    @Override
+    public StreamObserver<WorkRequest> work(StreamObserver<WorkResponse> responses) {
+        Tenant tenant = tenant();
+        QueuedBytes queued = new QueuedBytes(budgets, tenant);
+        WorkSession session = new WorkSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
+        Optional<Identity> user = judgedUser();
+        Runnable serving = () -> {
+            try (ReadBudget.Reading memory = reading.open(tenant)) {
+                session.run(queues, user, memory);
+            }
+        };
+        Runnable released = () -> {
+            workSessions.remove(session);
+            queued.close();
+        };
+        Runnable begin = () -> {
+            workSessions.add(session);
+            subscribeStreams.run(tenant, serving, released).ifPresent(session::end);
+        };
+        return new FirstRequest<>(session, begin, () -> {
+            released.run();
+            session.complete();
+        });
+    }
+
+    @Override
+    public void receiveOne(ReceiveOneRequest request, StreamObserver<ReceiveOneResponse> response) {
+        Optional<Identity> user = judgedUser();
+        Context call = Context.current();
+        run(fetchCalls, request, "", response, memory -> queues.receiveOne(request, user, memory, call::isCancelled));
+    }
+
+    @Override
+    public void settleOne(SettleOneRequest request, StreamObserver<SettleOneResponse> response) {
+        Optional<Identity> user = judgedUser();
+        run(publishCalls, request, "", response, memory -> queues.settleOne(request, user));
+    }
+
+    /** Empty where rights are not enforced. */
+    private static Optional<Identity> judgedUser() {
+        return Callers.current()
+                .filter(caller -> caller.gatekeeper().isEnforcing())
+                .map(Caller::identity);
     }
 
     private static Tenant tenant() {
@@ -297,6 +359,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void close() {
         publishSessions.forEach(PublishSession::stop);
         subscribeSessions.forEach(SubscribeSession::stop);
+        workSessions.forEach(WorkSession::stop);
         publishStreams.close();
         subscribeStreams.close();
         gateway.close();

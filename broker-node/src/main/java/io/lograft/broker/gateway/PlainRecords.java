@@ -12,6 +12,7 @@ import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 
 /** The records of the simple API, to and from those of the SDK. Pure. */
 final class PlainRecords {
@@ -40,7 +41,7 @@ final class PlainRecords {
             record = record.withHeader(
                     header.getKey(), header.hasValue() ? header.getValue().toByteArray() : null);
         }
-        return record;
+        return plain.getDeliverAtMs() == 0 ? record : record.deliverAt(Instant.ofEpochMilli(plain.getDeliverAtMs()));
     }
 
     static TopicPartition partition(io.lograft.proto.v1.TopicPartition plain) {

@@ -33,6 +33,9 @@ final class RecordChecks {
         if (record.getHeadersCount() > HEADERS_MAX) {
             return record.getHeadersCount() + " headers are more than " + HEADERS_MAX;
         }
+        if (record.getDeliverAtMs() < 0) {
+            return "deliver_at_ms " + record.getDeliverAtMs() + " is negative";
+        }
         return record.getTimestampMs() < 0 ? "timestamp_ms " + record.getTimestampMs() + " is negative" : null;
     }
 }

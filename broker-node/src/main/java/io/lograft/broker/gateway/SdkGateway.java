@@ -89,7 +89,8 @@ final class SdkGateway implements RecordGateway {
     }
 
     /** Leaders keep the sequences of named producers by user, so they must know whose a batch is. */
-    private SharedUserClients.Lease clientOf(Optional<Identity> user) {
+    SharedUserClients.Lease clientOf(Optional<Identity> user) {
+        checkOpen();
         return user.map(userClients::lease)
                 .orElseGet(() -> new SharedUserClients.Lease(connection.value().cluster(), () -> {}));
     }

@@ -228,7 +228,19 @@ public final class Groups {
     /** The same without waiting. */
     public CompletableFuture<List<OffsetMove>> planAsync(
             String groupId, OffsetTarget target, Collection<TopicPartition> partitions) {
-        CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(groupId);
+        return plan(committedAsync(groupId), target, partitions);
+    }
+
+    /** The same for a reader that is no group, and has these positions. */
+    public List<OffsetMove> planFrom(
+            Map<TopicPartition, Long> positions, OffsetTarget target, Collection<TopicPartition> partitions) {
+        return join(plan(CompletableFuture.completedFuture(positions), target, partitions));
+    }
+
+    private CompletableFuture<List<OffsetMove>> plan(
+            CompletableFuture<Map<TopicPartition, Long>> committed,
+            OffsetTarget target,
+            Collection<TopicPartition> partitions) {
         CompletableFuture<Map<TopicPartition, OffsetLookup.Answer>> starts =
                 ask(partitions, new OffsetLookup.Earliest());
         // A group that reads uncommitted records may be anywhere up to the high watermark.

@@ -139,7 +139,7 @@ public final class Calls {
         });
     }
 
-    static Failure failure(Throwable thrown) {
+    public static Failure failure(Throwable thrown) {
         RemoteError error = GrpcErrors.of(thrown);
         Throwable cause = thrown.getCause();
         String why = cause == null || cause.getMessage() == null ? "" : " (" + ChannelSecurity.reason(cause) + ")";

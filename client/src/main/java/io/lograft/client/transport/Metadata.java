@@ -146,7 +146,7 @@ public final class Metadata {
     }
 
     /** Something is wrong that metadata should have told: ask another broker, too, but not all the time. */
-    void suspect() {
+    public void suspect() {
         long nowMs = ClientLoop.nowMs();
         if (watch == null || nowMs - suspectedMs < SUSPECT_AGAIN_MS) {
             return;

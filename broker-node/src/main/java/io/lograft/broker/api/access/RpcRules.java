@@ -3,6 +3,7 @@ package io.lograft.broker.api.access;
 import static io.lograft.access.Operation.ALTER;
 import static io.lograft.access.Operation.ALTER_ACCESS;
 import static io.lograft.access.Operation.ALTER_CONFIGS;
+import static io.lograft.access.Operation.DELETE;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.DESCRIBE_CONFIGS;
 import static io.lograft.access.Operation.READ;
@@ -44,6 +45,7 @@ import io.lograft.proto.v1.ProduceServiceGrpc;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.QueuePeerServiceGrpc;
+import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.QuorumServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
@@ -66,6 +68,7 @@ final class RpcRules {
         records();
         metadata();
         groups();
+        queues();
         transactions();
         administration();
         mirrors();
@@ -152,6 +155,32 @@ final class RpcRules {
                 .checks((call, request) -> request.getPartitionsList()
                         .forEach(topic -> BatchChecks.refusal(call, READ, topic.getTopicId())
                                 .ifPresent(Refusal::raise)));
+    }
+
+    private static void queues() {
+        users(QueueServiceGrpc.getLeaseRecordsMethod())
+                .checks(QueueRights::lease)
+                .readsRecords();
+        users(QueueServiceGrpc.getSettleRecordsMethod()).checks(QueueRights::settle);
+        users(QueueServiceGrpc.getQueueHeartbeatMethod()).checks(QueueRights::heartbeat);
+        users(QueueServiceGrpc.getCreateQueueMethod())
+                .checks(QueueRights::create)
+                .changesMetadata();
+        users(QueueServiceGrpc.getAlterQueueMethod())
+                .checks((call, request) -> call.demand(ALTER_CONFIGS, Resource.group(request.getQueue()), request))
+                .changesMetadata();
+        users(QueueServiceGrpc.getDescribeQueueMethod())
+                .onGroup(DESCRIBE, request -> request.getQueue())
+                .shows(QueueRights::described);
+        users(QueueServiceGrpc.getCommandQueueMethod()).checks(QueueRights::command);
+        users(QueueServiceGrpc.getResetQueueMethod()).checks(QueueRights::reset);
+        users(QueueServiceGrpc.getDeleteQueueMethod()).onGroup(DELETE, request -> request.getQueue());
+        users(LogServiceGrpc.getWorkMethod()).checks(QueueRights::work).readsRecords();
+        users(LogServiceGrpc.getReceiveOneMethod())
+                .checks(QueueRights::receiveOne)
+                .readsRecords();
+        // The topic is in the receipt, and is judged where the gateway settles on the caller's behalf.
+        users(LogServiceGrpc.getSettleOneMethod()).onGroup(READ, request -> request.getQueue());
     }
 
     private static void transactions() {

@@ -117,7 +117,7 @@ final class StreamChecks {
                 .forEach(position -> call.demand(READ, Resource.topic(position.getTopic())));
     }
 
-    private static void read(Judging<?> call, Resource resource) {
+    static void read(Judging<?> call, Resource resource) {
         call.demand(READ, resource);
         call.reads(resource);
     }

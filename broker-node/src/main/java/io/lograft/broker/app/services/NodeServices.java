@@ -17,6 +17,8 @@ import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.produce.ProduceBacklog;
 import io.lograft.broker.api.produce.ProduceServiceApi;
+import io.lograft.broker.api.queue.QueueFacts;
+import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
@@ -134,6 +136,11 @@ public final class NodeServices {
                         new RecordDeletions(state, shared.deletions(), parts.peers()::channelTo)),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
                 new TransactionServiceApi(shared.transactions(), shared.replicas(), state, parts.facts()),
+                new QueueServiceApi(
+                        shared.shareGroups(),
+                        new QueueFacts(state, parts.settings()),
+                        session::submit,
+                        threads.fetch()),
                 new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
         services.addAll(others);
         return List.copyOf(services);

@@ -1,0 +1,124 @@
+package io.lograft.broker.api.access;
+
+import static io.lograft.access.Operation.DESCRIBE;
+import static io.lograft.access.Operation.READ;
+
+import com.google.protobuf.ByteString;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.proto.v1.CommandQueueRequest;
+import io.lograft.proto.v1.CommandQueueResponse;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.CreateQueueResponse;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.proto.v1.LeaseRecordsRequest;
+import io.lograft.proto.v1.LeaseRecordsResponse;
+import io.lograft.proto.v1.PartitionSettlements;
+import io.lograft.proto.v1.QueueHeartbeatRequest;
+import io.lograft.proto.v1.QueueHeartbeatResponse;
+import io.lograft.proto.v1.QueuePartitionId;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.ResetQueueRequest;
+import io.lograft.proto.v1.ResetQueueResponse;
+import io.lograft.proto.v1.SettleRecordsRequest;
+import io.lograft.proto.v1.SettleRecordsResponse;
+import io.lograft.proto.v1.WorkRequest;
+import io.lograft.proto.v1.WorkResponse;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The rights of the calls about queues. A queue has the rights of the group of its name. */
+final class QueueRights {
+    private QueueRights() {}
+
+    /** The stream ends when one of its rights does, and its leases return. */
+    static void lease(Judging<LeaseRecordsResponse> call, LeaseRecordsRequest request) {
+        if (request.hasStart()) {
+            StreamChecks.read(call, Resource.group(request.getStart().getQueue()));
+        }
+        for (ByteString id : topicIds(request.getAssignment().getPartitionsList().stream())) {
+            demand(call, READ, id);
+            call.caller()
+                    .gatekeeper()
+                    .image()
+                    .topic(WireBytes.topicId(id))
+                    .ifPresent(topic -> call.reads(Resource.topic(topic.name())));
+        }
+        demand(call, READ, request.getSettlementsList().stream().map(PartitionSettlements::getPartition));
+    }
+
+    static void settle(Judging<SettleRecordsResponse> call, SettleRecordsRequest request) {
+        call.demand(READ, Resource.group(request.getQueue()));
+        demand(call, READ, request.getSettlements().getPartition().getTopicId());
+    }
+
+    static void heartbeat(Judging<QueueHeartbeatResponse> call, QueueHeartbeatRequest request) {
+        call.demand(READ, Resource.group(request.getQueue()));
+        request.getTopicsList().forEach(topic -> call.demand(DESCRIBE, Resource.topic(topic)));
+    }
+
+    /** A refusal may name a topic's retention. */
+    static void create(Judging<CreateQueueResponse> call, CreateQueueRequest request) {
+        call.demand(Operation.ALTER_CONFIGS, Resource.group(request.getQueue()), request);
+        request.getTopicsList().forEach(topic -> call.demand(DESCRIBE, Resource.topic(topic)));
+    }
+
+    /** An explanation shows keys, so it needs the right to read the topic. */
+    static void command(Judging<CommandQueueResponse> call, CommandQueueRequest request) {
+        boolean isDescription = request.getKind() == CommandQueueRequest.Kind.KIND_DESCRIBE;
+        boolean isQuestion = isDescription || request.getKind() == CommandQueueRequest.Kind.KIND_EXPLAIN;
+        call.demand(isQuestion ? DESCRIBE : READ, Resource.group(request.getQueue()));
+        demand(call, isDescription ? DESCRIBE : READ, request.getPartitionsList().stream());
+    }
+
+    static void reset(Judging<ResetQueueResponse> call, ResetQueueRequest request) {
+        call.demand(READ, Resource.group(request.getQueue()));
+        demand(call, READ, request.getPositionsList().stream().map(ResetQueueRequest.Position::getPartition));
+    }
+
+    static DescribeQueueResponse described(Caller caller, DescribeQueueResponse queue) {
+        DescribeQueueResponse.Builder visible =
+                queue.toBuilder().clearTopics().addAllTopics(visible(caller, queue.getTopicsList()));
+        for (DescribeQueueResponse.Member.Builder member : visible.getMembersBuilderList()) {
+            List<String> topics = visible(caller, member.getTopicsList());
+            member.clearTopics().addAllTopics(topics);
+        }
+        return visible.build();
+    }
+
+    private static List<String> visible(Caller caller, List<String> topics) {
+        return topics.stream().filter(caller::maySee).toList();
+    }
+
+    /** The topics that a queue has by itself are judged where the gateway reads them on the caller's behalf. */
+    static void work(Judging<WorkResponse> call, WorkRequest request) {
+        if (request.hasStart()) {
+            read(call, request.getStart().getQueue(), request.getStart().getTopicsList());
+        }
+    }
+
+    static void receiveOne(Judging<ReceiveOneResponse> call, ReceiveOneRequest request) {
+        read(call, request.getQueue(), request.getTopicsList());
+    }
+
+    private static void read(Judging<?> call, String queue, List<String> topics) {
+        StreamChecks.read(call, Resource.group(queue));
+        topics.forEach(topic -> StreamChecks.read(call, Resource.topic(topic)));
+    }
+
+    private static void demand(Judging<?> call, Operation operation, Stream<QueuePartitionId> partitions) {
+        topicIds(partitions).forEach(id -> demand(call, operation, id));
+    }
+
+    private static List<ByteString> topicIds(Stream<QueuePartitionId> partitions) {
+        return partitions.map(QueuePartitionId::getTopicId).distinct().toList();
+    }
+
+    private static void demand(Judging<?> call, Operation operation, ByteString topicId) {
+        BatchChecks.refusal(call, operation, topicId).ifPresent(Refusal::raise);
+    }
+}

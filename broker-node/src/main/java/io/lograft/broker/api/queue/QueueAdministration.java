@@ -1,0 +1,117 @@
+package io.lograft.broker.api.queue;
+
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.ShareGroups;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AlterQueueRequest;
+import io.lograft.proto.v1.AlterQueueResponse;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.CreateQueueResponse;
+import io.lograft.proto.v1.DeleteQueueResponse;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Creates, alters, describes and deletes queues, at their coordinators. The futures fail with the status for the client.
+ * Safe for use by several threads.
+ */
+record QueueAdministration(ShareGroups groups, QueueFacts facts, CommandSubmitter controller) {
+
+    /** The settings come first, so that no worker finds the queue without them. */
+    CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request) {
+        String queue = LeaseMessages.queue(request.getQueue());
+        return groups.describe(queue).thenCompose(found -> {
+            if (!(found instanceof GroupReply.Refused refused && refused.code() == ErrorCode.UNKNOWN_GROUP)) {
+                accepted(found);
+                return CompletableFuture.completedFuture(
+                        CreateQueueResponse.newBuilder().setExisted(true).build());
+            }
+            facts.checkPauses(request.getSettingsMap(), request.getTopicsList());
+            SortedMap<String, String> settings = new TreeMap<>(request.getDefaultSettingsMap());
+            settings.keySet().removeAll(ownSettings(queue).keySet());
+            settings.putAll(request.getSettingsMap());
+            return submit(new MetadataCommand.AlterSettings(
+                            SettingsOwner.group(queue), settings, new TreeSet<>(), request.getValidateOnly()))
+                    .thenCompose(done -> request.getValidateOnly()
+                            ? CompletableFuture.<GroupReply>completedFuture(GroupReply.Done.INSTANCE)
+                            : groups.create(queue).thenApply(QueueAdministration::accepted))
+                    .thenApply(created -> CreateQueueResponse.getDefaultInstance());
+        });
+    }
+
+    CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request) {
+        return describe(request.getQueue())
+                .thenCompose(queue -> {
+                    facts.checkPauses(request.getSetMap(), queue.getTopicsList());
+                    return submit(new MetadataCommand.AlterSettings(
+                            SettingsOwner.group(request.getQueue()),
+                            new TreeMap<>(request.getSetMap()),
+                            new TreeSet<>(request.getRemoveList()),
+                            false));
+                })
+                .thenApply(done -> AlterQueueResponse.getDefaultInstance());
+    }
+
+    CompletableFuture<DescribeQueueResponse> describe(String queue) {
+        return groups.describe(LeaseMessages.queue(queue)).thenCompose(reply -> {
+            GroupOverview group = ((GroupReply.Described) accepted(reply)).description();
+            return groups.queues().topics(queue).thenApply(topics -> {
+                check(topics.error(), topics.message());
+                ClusterImage image = facts.state().image();
+                return DescribeQueueResponse.newBuilder()
+                        .setState(group.state())
+                        .addAllMembers(group.members().stream()
+                                .map(LeaseMessages::member)
+                                .toList())
+                        .addAllTopics(topics.topics().stream().sorted().toList())
+                        .putAllSettings(facts.settings(image, queue))
+                        .setMetadataIndex(image.index())
+                        .setCoordinator(facts.state().self().value())
+                        .build();
+            });
+        });
+    }
+
+    /** A queue that is created under the same name must not inherit the settings. */
+    CompletableFuture<DeleteQueueResponse> delete(String queue) {
+        return groups.delete(LeaseMessages.queue(queue))
+                .thenApply(QueueAdministration::accepted)
+                .thenCompose(deleted -> submit(new MetadataCommand.AlterSettings(
+                        SettingsOwner.group(queue),
+                        new TreeMap<>(),
+                        new TreeSet<>(ownSettings(queue).keySet()),
+                        false)))
+                .thenApply(done -> DeleteQueueResponse.getDefaultInstance());
+    }
+
+    private Map<String, String> ownSettings(String queue) {
+        return facts.state().image().settings(SettingsOwner.group(queue));
+    }
+
+    private CompletableFuture<Void> submit(MetadataCommand command) {
+        return controller.submit(command).thenAccept(reply -> check(reply.error(), reply.message()));
+    }
+
+    static GroupReply accepted(GroupReply reply) {
+        if (reply instanceof GroupReply.Refused refused) {
+            check(refused.code(), refused.message());
+        }
+        return reply;
+    }
+
+    private static void check(ErrorCode code, String message) {
+        if (code != ErrorCode.NONE) {
+            throw GrpcErrors.exception(code, message);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.broker.api.queue;
+
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import io.lograft.wire.GrpcErrors;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What this broker's metadata and configuration say about queues and their topics. Safe for use by several threads. */
+public record QueueFacts(ClusterState state, SettingSources sources) {
+    private static final long FOR_EVER = -1;
+
+    /** All settings of the queue, with this broker's defaults. */
+    Map<String, String> settings(ClusterImage image, String queue) {
+        return values(sources.groupLayers(image, queue));
+    }
+
+    /** -1 if the topic deletes nothing by age, or does not exist. */
+    long retentionMs(Optional<TopicImage> topic) {
+        Map<String, String> settings = topic.map(found -> values(sources.topicLayers(state.image(), found)))
+                .orElse(Map.of());
+        String retention = settings.get(SettingTable.RETENTION_MS.topicKey());
+        return retention != null && settings.getOrDefault("cleanup.policy", "").contains("delete")
+                ? Long.parseLong(retention)
+                : FOR_EVER;
+    }
+
+    private static Map<String, String> values(List<SettingSources.Layered> settings) {
+        return settings.stream()
+                .filter(setting -> !setting.layers().isEmpty())
+                .collect(Collectors.toMap(
+                        SettingSources.Layered::name,
+                        setting -> setting.layers().getFirst().plain()));
+    }
+
+    /** Throws if retention would delete a record during one of these pauses. The controller refuses malformed ones. */
+    void checkPauses(Map<String, String> settings, List<String> topics) {
+        for (String topic : topics) {
+            long retentionMs = retentionMs(state.image().topic(topic));
+            for (String key : List.of("share.retry.backoff.ms", "share.retry.backoff.max.ms")) {
+                String pause = settings.getOrDefault(key, "");
+                if (retentionMs != FOR_EVER && pause.matches("[0-9]{1,18}") && Long.parseLong(pause) > retentionMs) {
+                    throw GrpcErrors.exception(
+                            ErrorCode.INVALID_CONFIG,
+                            key + "=" + pause + " is longer than the retention.ms of topic '" + topic + "', "
+                                    + retentionMs + ", so a record could be deleted while it waits");
+                }
+            }
+        }
+    }
+
+    /** Throws unless this broker knows the settings that the client has seen. Else a queue could start by the defaults. */
+    void checkKnows(long metadataIndex) {
+        long own = state.image().index();
+        if (own < metadataIndex) {
+            throw GrpcErrors.exception(
+                    ErrorCode.BUSY, "this broker has metadata up to " + own + ", and not yet " + metadataIndex);
+        }
+    }
+}

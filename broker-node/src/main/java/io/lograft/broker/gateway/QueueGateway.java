@@ -1,0 +1,67 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.access.Identity;
+import io.lograft.client.LograftException;
+import io.lograft.client.ReadMemory;
+import io.lograft.client.queue.Delivery;
+import io.lograft.client.queue.DeliveryOutcome;
+import io.lograft.client.queue.QueueConsumer;
+import io.lograft.client.queue.QueueOptions;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.ReceiveOneRequest;
+import io.lograft.proto.v1.ReceiveOneResponse;
+import io.lograft.proto.v1.SettleOneRequest;
+import io.lograft.proto.v1.SettleOneResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Works on queues by the SDK, with the caller's rights, since only a queue's coordinator knows its topics. All methods
+ * block. Safe for use by several threads.
+ */
+record QueueGateway(Function<Optional<Identity>, SharedUserClients.Lease> clients) {
+    private static final int WAIT_MS_DEFAULT = 2_000;
+    private static final int WAIT_MS_MAX = 30_000;
+
+    /** There is no user where rights are not enforced. */
+    SharedUserClients.Lease clientOf(Optional<Identity> user) {
+        return clients.apply(user);
+    }
+
+    ReceiveOneResponse receiveOne(
+            ReceiveOneRequest request, Optional<Identity> user, ReadMemory memory, BooleanSupplier isCancelled) {
+        WorkChecks.checkQueue(request.getQueue(), request.getTopicsList());
+        int waitMs = request.getMaxWaitMs() == 0 ? WAIT_MS_DEFAULT : request.getMaxWaitMs();
+        WorkChecks.check(waitMs > 0 && waitMs <= WAIT_MS_MAX, "max_wait_ms " + waitMs + " is not in 0.." + WAIT_MS_MAX);
+        QueueOptions options =
+                QueueOptions.defaults().withReceipts().withRecordsMax(1).withMemory(memory);
+        try (SharedUserClients.Lease client = clientOf(user);
+                QueueConsumer worker = client.cluster().queue(request.getQueue(), options)) {
+            ReceiveOneResponse.Builder response = ReceiveOneResponse.newBuilder();
+            for (Delivery delivery : worker.subscribe(request.getTopicsList()).receive(Duration.ofMillis(waitMs))) {
+                if (isCancelled.getAsBoolean()) {
+                    delivery.release();
+                } else {
+                    response.setRecord(PlainRecords.fromSdk(delivery.record()))
+                            .setAttempt(delivery.attempt())
+                            .setReceipt(delivery.receipt());
+                }
+            }
+            return response.build();
+        }
+    }
+
+    SettleOneResponse settleOne(SettleOneRequest request, Optional<Identity> user) {
+        WorkChecks.checkQueue(request.getQueue(), List.of());
+        DeliveryOutcome outcome = WorkChecks.outcome(request);
+        try (SharedUserClients.Lease client = clientOf(user)) {
+            client.cluster().queues().settle(request.getQueue(), request.getReceipt(), outcome);
+            return SettleOneResponse.getDefaultInstance();
+        } catch (IllegalArgumentException beyondRetention) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, beyondRetention.getMessage(), beyondRetention);
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package io.lograft.broker.gateway;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.broker.access.Identity;
+import io.lograft.client.LograftException;
+import io.lograft.client.ReadMemory;
+import io.lograft.client.queue.Delivery;
+import io.lograft.client.queue.DeliveryOutcome;
+import io.lograft.client.queue.QueueConsumer;
+import io.lograft.client.queue.QueueOptions;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.WorkAction;
+import io.lograft.proto.v1.WorkDelivery;
+import io.lograft.proto.v1.WorkRequest;
+import io.lograft.proto.v1.WorkResponse;
+import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.GrpcErrors;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One Work stream. Its thread receives records within the client's credit, and sends all responses. Settlements are
+ * passed on by the thread that brings them, since that does not block. For all threads.
+ */
+final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
+    private static final int UNSETTLED_MAX = 10_000;
+    private static final int RECORDS_MAX = 500;
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
+    /** Below the 4 MiB that gRPC clients take in one message unless told otherwise. */
+    private static final int RESPONSE_BYTES_MAX = 3 << 20;
+
+    @GuardedBy("this")
+    private final Map<Long, Delivery> unsettled = new HashMap<>();
+
+    /** The results and losses that the client has not been told. */
+    @GuardedBy("this")
+    private WorkResponse.Builder news = WorkResponse.newBuilder();
+
+    @GuardedBy("this")
+    private WorkRequest.Start start;
+
+    @GuardedBy("this")
+    private long credit;
+
+    @GuardedBy("this")
+    private long lastId;
+
+    /** Settlements whose results are not sent yet. The stream is not read while there are too many. */
+    @GuardedBy("this")
+    private int unansweredCount;
+
+    /** The worker, while the stream's thread waits for its records. */
+    @GuardedBy("this")
+    private QueueConsumer receiving;
+
+    /** Begins to read. */
+    WorkSession(ServerCallStreamObserver<WorkResponse> observer, QueuedBytes memory) {
+        super(observer, memory);
+        begin();
+    }
+
+    @Override
+    public synchronized void onNext(WorkRequest request) {
+        if (isClosed || hasEnded) {
+            return;
+        }
+        try {
+            accept(request);
+        } catch (LograftException malformed) {
+            end(GrpcErrors.exception(malformed.code(), malformed.reason()));
+            return;
+        }
+        isReadingPaused = true;
+        readOn();
+        wake();
+    }
+
+    private synchronized void accept(WorkRequest request) {
+        WorkChecks.check(request.hasStart() == (start == null), "the first message must carry start, and no other may");
+        WorkChecks.check(request.getCredit() >= 0, "credit " + request.getCredit() + " is negative");
+        WorkChecks.check(
+                request.getSettleCount() <= UNSETTLED_MAX, "a message has more than " + UNSETTLED_MAX + " settlements");
+        if (request.hasStart()) {
+            WorkChecks.checkQueue(
+                    request.getStart().getQueue(), request.getStart().getTopicsList());
+            if (!memory.tryTake(request.getStart().getSerializedSize())) {
+                end(memory.refusal());
+                return;
+            }
+            start = request.getStart();
+        }
+        credit += request.getCredit();
+        request.getSettleList().forEach(this::settle);
+    }
+
+    private synchronized void readOn() {
+        if (isReadingPaused && unansweredCount < UNSETTLED_MAX && !isClosed) {
+            isReadingPaused = false;
+            observer.request(1);
+        }
+    }
+
+    private synchronized void settle(WorkRequest.Settle settle) {
+        DeliveryOutcome outcome = WorkChecks.outcome(settle);
+        long id = settle.getId();
+        boolean isFinal = settle.getAction() != WorkAction.WORK_ACTION_RENEW;
+        Delivery delivery = isFinal ? unsettled.remove(id) : unsettled.get(id);
+        unansweredCount++;
+        if (delivery == null) {
+            answer(id, new LograftException(ErrorCode.LEASE_LOST, "delivery " + id + " is lost, or settled already"));
+            return;
+        }
+        try {
+            delivery.settle(outcome).whenComplete((done, failure) -> answer(id, failure));
+        } catch (IllegalArgumentException beyondRetention) {
+            // The client takes the record for settled, so it must not stay leased.
+            delivery.retry(settle.getReason());
+            answer(
+                    id,
+                    new LograftException(
+                            ErrorCode.INVALID_REQUEST,
+                            beyondRetention.getMessage() + "; the record is retried after the queue's own pause"));
+        }
+    }
+
+    private synchronized void answer(long id, Throwable failure) {
+        WorkResponse.Result.Builder result = WorkResponse.Result.newBuilder().setId(id);
+        if (failure != null) {
+            result.setFailure(
+                    failure instanceof LograftException known
+                            ? ErrorCodes.failure(known.code(), known.reason())
+                            : ErrorCodes.failure(ErrorCode.INTERNAL, failure.toString()));
+        }
+        news.addSettled(result);
+        wake();
+    }
+
+    private synchronized void lost(long id) {
+        if (unsettled.remove(id) != null) {
+            news.addLost(id);
+            wake();
+        }
+    }
+
+    // ---- the stream's thread
+
+    void run(QueueGateway gateway, Optional<Identity> user, ReadMemory batches) {
+        serve("Work", () -> {
+            WorkRequest.Start asked = awaitStart();
+            if (asked != null) {
+                QueueOptions options =
+                        QueueOptions.defaults().withClientId("simple-api").withMemory(batches);
+                try (SharedUserClients.Lease client = gateway.clientOf(user);
+                        QueueConsumer worker = client.cluster().queue(asked.getQueue(), options)) {
+                    worker.subscribe(asked.getTopicsList());
+                    deliver(asked.getRenewManually() ? worker : worker.renewLeases());
+                }
+                sendNews();
+            }
+            complete();
+        });
+    }
+
+    private synchronized WorkRequest.Start awaitStart() throws InterruptedException {
+        while (start == null && !isClosed && !hasEnded) {
+            wait();
+        }
+        return isClosed ? null : start;
+    }
+
+    private void deliver(QueueConsumer worker) throws InterruptedException {
+        send(WorkResponse.newBuilder());
+        for (int room = awaitRoom(worker); room > 0; room = awaitRoom(worker)) {
+            sendAll(worker.receive(WAIT, room));
+            if (Thread.interrupted() || worker.isClosed()) {
+                throw new InterruptedException("the broker is stopping");
+            }
+        }
+    }
+
+    /** Returns how many records may be sent, or 0 once the client sends nothing more. */
+    private synchronized int awaitRoom(QueueConsumer worker) throws InterruptedException {
+        while (!isClosed && !hasEnded) {
+            if (observer.isReady()) {
+                sendNews();
+                int room = (int) Math.min(Math.min(credit, RECORDS_MAX), UNSETTLED_MAX - unsettled.size());
+                if (room > 0) {
+                    receiving = worker;
+                    return room;
+                }
+            }
+            wait();
+        }
+        return 0;
+    }
+
+    private synchronized void sendAll(List<Delivery> deliveries) {
+        receiving = null;
+        if (isClosed || hasEnded) {
+            deliveries.forEach(Delivery::release);
+            return;
+        }
+        WorkResponse.Builder response = WorkResponse.newBuilder();
+        long sizeBytes = 0;
+        for (Delivery delivery : deliveries) {
+            long id = ++lastId;
+            WorkDelivery message = WorkDelivery.newBuilder()
+                    .setId(id)
+                    .setRecord(PlainRecords.fromSdk(delivery.record()))
+                    .setAttempt(delivery.attempt())
+                    .build();
+            if (sizeBytes > 0 && sizeBytes + message.getSerializedSize() > RESPONSE_BYTES_MAX) {
+                send(response);
+                response = WorkResponse.newBuilder();
+                sizeBytes = 0;
+            }
+            response.addDeliveries(message);
+            sizeBytes += message.getSerializedSize();
+            credit--;
+            unsettled.put(id, delivery);
+            delivery.settled().whenComplete((done, failure) -> lost(id));
+        }
+        if (sizeBytes > 0) {
+            send(response);
+        }
+    }
+
+    private synchronized void sendNews() {
+        if (news.getSettledCount() + news.getLostCount() > 0) {
+            unansweredCount -= news.getSettledCount();
+            send(news);
+            news = WorkResponse.newBuilder();
+            readOn();
+        }
+    }
+
+    private synchronized void send(WorkResponse.Builder response) {
+        if (!isClosed) {
+            observer.onNext(response.build());
+        }
+    }
+
+    @Override
+    synchronized void wake() {
+        notifyAll();
+        if (receiving != null) {
+            receiving.wakeup();
+            receiving = null;
+        }
+    }
+
+    @Override
+    synchronized void dropRequests() {
+        credit = 0;
+    }
+
+    @Override
+    void stop() {
+        end(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "this broker is stopping; work at another one"));
+    }
+}

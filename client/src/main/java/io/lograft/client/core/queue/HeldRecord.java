@@ -1,0 +1,53 @@
+package io.lograft.client.core.queue;
+
+import io.lograft.model.PartitionId;
+import java.nio.ByteBuffer;
+
+/** One delivery of a record. If the record is delivered again, that is another object. The shell adds the content. */
+public class HeldRecord {
+    enum State {
+        /** It waits for an earlier record of its key. */
+        BEHIND,
+        READY,
+        /** The application has it. */
+        RUNNING,
+        /** The worker has said its last word. */
+        SETTLED,
+        LOST
+    }
+
+    final PartitionId partition;
+    final long offset;
+    /** Null if the record has no order. */
+    final ByteBuffer key;
+
+    final int sizeBytes;
+    final LeaseTerms terms;
+
+    State state = State.READY;
+    /** When it arrived; once it runs, when it began. */
+    long sinceMs;
+
+    long leaseEndMs;
+    boolean isRenewing;
+
+    public HeldRecord(PartitionId partition, long offset, ByteBuffer key, int sizeBytes, LeaseTerms terms) {
+        this.partition = partition;
+        this.offset = offset;
+        this.key = key;
+        this.sizeBytes = sizeBytes;
+        this.terms = terms;
+    }
+
+    public final long offset() {
+        return offset;
+    }
+
+    public final LeaseTerms terms() {
+        return terms;
+    }
+
+    final boolean isHeld() {
+        return state != State.SETTLED && state != State.LOST;
+    }
+}

@@ -1,0 +1,101 @@
+package io.lograft.client.core.queue;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Gives a worker's free places to the leaders that have work. A leader that answers without records gets no credit until
+ * it says that it has some. So a worker with one free place neither gets a record from each leader, nor waits at an
+ * empty one.
+ */
+final class LeaderCredit {
+    private static final long PAUSE_MS_MIN = 50;
+    private static final long PAUSE_MS_MAX = 1_000;
+
+    private static final class Account {
+        boolean hasWork = true;
+        int credit;
+        int failures;
+        long pausedUntilMs = Long.MIN_VALUE;
+
+        boolean takesCredit(long nowMs) {
+            return hasWork && credit == 0 && pausedUntilMs <= nowMs;
+        }
+    }
+
+    /** The leader that got credit longest ago is first. */
+    private final Map<Integer, Account> accounts = new LinkedHashMap<>();
+
+    private int outstanding;
+
+    /** These are the leaders now, and their partitions have changed. */
+    void assign(Collection<Integer> leaders) {
+        accounts.keySet().retainAll(leaders);
+        leaders.forEach(leader -> accounts.computeIfAbsent(leader, id -> new Account()).hasWork = true);
+        outstanding = accounts.values().stream().mapToInt(one -> one.credit).sum();
+    }
+
+    /** Shares the places among the leaders that take credit. */
+    Map<Integer, Integer> grant(int free, long nowMs) {
+        List<Integer> takers = accounts.keySet().stream()
+                .filter(leader -> accounts.get(leader).takesCredit(nowMs))
+                .limit(free)
+                .toList();
+        Map<Integer, Integer> grants = new HashMap<>();
+        int left = free;
+        for (int leader : takers) {
+            Account account = accounts.remove(leader);
+            accounts.put(leader, account);
+            account.credit = left / (takers.size() - grants.size());
+            left -= account.credit;
+            outstanding += account.credit;
+            grants.put(leader, account.credit);
+        }
+        return grants;
+    }
+
+    void answered(int leader, boolean hasWork) {
+        Account account = takeBack(leader);
+        account.hasWork = hasWork;
+        account.failures = 0;
+    }
+
+    /** The leader is left alone for a time that grows with each failure in a row. */
+    void failed(int leader, long nowMs) {
+        Account account = takeBack(leader);
+        account.hasWork = true;
+        account.pausedUntilMs = nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN << Math.min(account.failures++, 10));
+    }
+
+    /** A broker that no longer leads may still answer. */
+    private Account takeBack(int leader) {
+        Account account = accounts.getOrDefault(leader, new Account());
+        outstanding -= account.credit;
+        account.credit = 0;
+        return account;
+    }
+
+    void hasWork(int leader) {
+        accounts.getOrDefault(leader, new Account()).hasWork = true;
+    }
+
+    int outstanding() {
+        return outstanding;
+    }
+
+    boolean hasTaker(long nowMs) {
+        for (Account account : accounts.values()) {
+            if (account.takesCredit(nowMs)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean hasPause(long nowMs) {
+        return accounts.values().stream().anyMatch(account -> account.pausedUntilMs > nowMs);
+    }
+}

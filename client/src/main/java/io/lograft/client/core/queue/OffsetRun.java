@@ -1,0 +1,32 @@
+package io.lograft.client.core.queue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** The offsets from the first to the last, both included. */
+public record OffsetRun(long first, long last) {
+
+    /** Joins offsets, which may come in any order and twice. */
+    static List<OffsetRun> of(LongStream offsets) {
+        long[] sorted = offsets.sorted().distinct().toArray();
+        List<OffsetRun> runs = new ArrayList<>();
+        int first = 0;
+        for (int at = 0; at < sorted.length; at++) {
+            if (at + 1 == sorted.length || sorted[at + 1] != sorted[at] + 1) {
+                runs.add(new OffsetRun(sorted[first], sorted[at]));
+                first = at + 1;
+            }
+        }
+        return runs;
+    }
+
+    static boolean contain(List<OffsetRun> runs, long offset) {
+        for (OffsetRun run : runs) {
+            if (run.first <= offset && offset <= run.last) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

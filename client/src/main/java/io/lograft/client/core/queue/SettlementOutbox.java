@@ -1,0 +1,158 @@
+package io.lograft.client.core.queue;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The settlements that leaders have not confirmed. Those of a partition go together, as runs of offsets. After a failure
+ * or a change of leader they are sent again, and the worker then also shows the leases that it still holds.
+ */
+final class SettlementOutbox<R extends HeldRecord> {
+    private static final long RETRY_AFTER_MS = 100;
+
+    record Entry<R extends HeldRecord>(R record, WorkerVerdict verdict) {
+        boolean isRenewal() {
+            return verdict.kind() == WorkerVerdict.Kind.RENEW;
+        }
+    }
+
+    /** A request under way. {@code shown} are the held records whose leases it reclaims. */
+    record Sent<R extends HeldRecord>(int leader, PartitionId partition, List<Entry<R>> entries, List<R> shown) {}
+
+    private static final class Waiting<R extends HeldRecord> {
+        final List<Entry<R>> entries = new ArrayList<>();
+        boolean mustReclaim;
+        long notBeforeMs = Long.MIN_VALUE;
+    }
+
+    private final HeldRecords<R> held;
+    private final Map<PartitionId, Waiting<R>> waiting = new HashMap<>();
+    private final Map<Long, Sent<R>> sent = new HashMap<>();
+    private long lastNumber;
+
+    SettlementOutbox(HeldRecords<R> held) {
+        this.held = held;
+    }
+
+    void add(R record, WorkerVerdict verdict) {
+        waitingOf(record.partition).entries.add(new Entry<>(record, verdict));
+    }
+
+    private Waiting<R> waitingOf(PartitionId partition) {
+        return waiting.computeIfAbsent(partition, id -> new Waiting<>());
+    }
+
+    /** The partition's leader may not know this worker's leases, or what was sent about them. */
+    void startOver(PartitionId partition) {
+        Waiting<R> next = waitingOf(partition);
+        next.mustReclaim = true;
+        next.notBeforeMs = Long.MIN_VALUE;
+        sent.values().removeIf(one -> {
+            boolean isMeant = one.partition().equals(partition);
+            if (isMeant) {
+                next.entries.addAll(0, one.entries());
+            }
+            return isMeant;
+        });
+    }
+
+    void startOverLater(PartitionId partition, long nowMs) {
+        startOver(partition);
+        waitingOf(partition).notBeforeMs = nowMs + RETRY_AFTER_MS;
+    }
+
+    /** Null if the request was given up since. */
+    Sent<R> answered(long number) {
+        return sent.remove(number);
+    }
+
+    void sendAgain(Sent<R> failed, long nowMs) {
+        waitingOf(failed.partition()).entries.addAll(0, failed.entries());
+        startOverLater(failed.partition(), nowMs);
+    }
+
+    /** Gives up the settlements of a partition, and returns them. */
+    List<Entry<R>> abandon(PartitionId partition) {
+        startOver(partition);
+        return waiting.remove(partition).entries;
+    }
+
+    /** Sends what waits for partitions that have a leader. */
+    void flush(Map<PartitionId, ClusterView.Partition> leaders, long nowMs, List<WorkerEffect<R>> effects) {
+        waiting.entrySet().removeIf(one -> {
+            int leader = leaders.containsKey(one.getKey())
+                    ? leaders.get(one.getKey()).leader()
+                    : -1;
+            boolean isDue = leader >= 0 && one.getValue().notBeforeMs <= nowMs;
+            if (isDue) {
+                send(leader, one.getKey(), one.getValue(), effects);
+            }
+            return isDue;
+        });
+    }
+
+    private void send(int leader, PartitionId partition, Waiting<R> next, List<WorkerEffect<R>> effects) {
+        List<Entry<R>> entries = current(next.entries, effects);
+        List<R> shown = next.mustReclaim ? held.of(partition) : List.of();
+        if (entries.isEmpty() && shown.isEmpty()) {
+            return;
+        }
+        List<OffsetRun> reclaim = next.mustReclaim
+                ? OffsetRun.of(Stream.concat(shown.stream(), entries.stream().map(Entry::record))
+                        .mapToLong(HeldRecord::offset))
+                : List.of();
+        sent.put(++lastNumber, new Sent<>(leader, partition, entries, shown));
+        effects.add(new WorkerEffect.Settle<>(leader, lastNumber, partition, reclaim, runs(entries)));
+    }
+
+    /** Sorts by offset, and leaves out what was said about a lease that has ended, as it would hit the next lease. */
+    private List<Entry<R>> current(List<Entry<R>> entries, List<WorkerEffect<R>> effects) {
+        entries.removeIf(entry -> entry.isRenewal() && !entry.record().isHeld());
+        entries.sort(Comparator.comparingLong(entry -> entry.record().offset));
+        List<Entry<R>> current = new ArrayList<>(entries.size());
+        for (int at = 0; at < entries.size(); at++) {
+            Entry<R> entry = entries.get(at);
+            R record = entry.record();
+            boolean hasSuccessor =
+                    (at + 1 < entries.size() && entries.get(at + 1).record().offset == record.offset)
+                            || held.at(record.partition, record.offset) != null;
+            if (entry.isRenewal() || !hasSuccessor) {
+                current.add(entry);
+            } else {
+                effects.add(new WorkerEffect.Ended<>(record, WorkerCore.DELIVERED_AGAIN));
+            }
+        }
+        return current;
+    }
+
+    private List<WorkerEffect.Said> runs(List<Entry<R>> entries) {
+        List<WorkerEffect.Said> runs = new ArrayList<>();
+        int first = 0;
+        for (int at = 0; at < entries.size(); at++) {
+            Entry<R> entry = entries.get(at);
+            boolean goesOn = at + 1 < entries.size()
+                    && entries.get(at + 1).record().offset == entry.record().offset + 1
+                    && entries.get(at + 1).verdict().equals(entry.verdict());
+            if (!goesOn) {
+                runs.add(new WorkerEffect.Said(
+                        entries.get(first).record().offset, entry.record().offset, entry.verdict()));
+                first = at + 1;
+            }
+        }
+        return runs;
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    boolean isConfirmed() {
+        return sent.isEmpty() && waiting.values().stream().allMatch(one -> one.entries.isEmpty());
+    }
+}

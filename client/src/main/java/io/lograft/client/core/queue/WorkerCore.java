@@ -1,0 +1,343 @@
+package io.lograft.client.core.queue;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.Failure;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * One worker of a queue. The shell tells it what the application and the leaders do, and calls {@link #poll} when {@link
+ * #needsPoll} says so, after news from a leader, and at {@link #nextPollMs}.
+ *
+ * <ul>
+ *   <li>It asks for as many records as the application waits for, and a {@link Prefetch}.
+ *   <li>A key's records begin one at a time. If one is not acknowledged, the later ones go back untried.
+ *   <li>A record that has not begun soon after its arrival goes back untried, so that another worker can have it.
+ *   <li>Settlements wait a moment for more, unless the worker has nothing else to do.
+ * </ul>
+ */
+public final class WorkerCore<R extends HeldRecord> {
+    static final Failure DELIVERED_AGAIN = lost("the record was delivered again");
+    static final long UNBEGUN_MS_MAX = 500;
+    static final long LINGER_MS = 2;
+
+    private static final Failure EXPIRED = lost("the lease has expired");
+    private static final Failure NOT_HELD =
+            lost("the lease has ended, or the settlement was stored before a failure and could not be confirmed");
+    private static final int LINGERING_MAX = 250;
+    private static final long SWEEP_MS = 25;
+    private static final long PREFETCH_BYTES_MAX = 16 << 20;
+
+    private final HeldRecords<R> held = new HeldRecords<>();
+    private final SettlementOutbox<R> outbox = new SettlementOutbox<>(held);
+    private final LeaderCredit credit = new LeaderCredit();
+    private final Prefetch prefetch;
+    private final int recordsMax;
+    private List<WorkerEffect<R>> effects = new ArrayList<>();
+    private Map<PartitionId, ClusterView.Partition> leaders = Map.of();
+    private int wanted;
+    private boolean renewsByItself;
+    private boolean isStopping;
+    private int lingering;
+    private long flushMs = Long.MAX_VALUE;
+    private boolean isFlushTimed;
+    private long sweepMs = Long.MIN_VALUE;
+
+    /** {@code recordsMax} limits one grant of credit, and half the prefetch. */
+    public WorkerCore(int recordsMax) {
+        this.recordsMax = recordsMax;
+        this.prefetch = new Prefetch(2 * recordsMax);
+    }
+
+    private static Failure lost(String why) {
+        return new Failure(ErrorCode.LEASE_LOST, why);
+    }
+
+    // ---- the application
+
+    /** The application waits for this many more records, or for fewer if the number is negative. */
+    public void want(int more) {
+        wanted += more;
+    }
+
+    /** From now on the leases of running records are renewed. */
+    public void renewByItself() {
+        renewsByItself = true;
+    }
+
+    /** Begins a record; null if none is ready. */
+    public R next(long nowMs) {
+        for (R record = held.firstReady(); record != null; record = held.firstReady()) {
+            if (nowMs < record.leaseEndMs) {
+                held.begin(record);
+                record.sinceMs = nowMs;
+                return record;
+            }
+            // The process has stood still, and another worker may have the key by now.
+            lose(record, EXPIRED, nowMs);
+        }
+        return null;
+    }
+
+    /** Takes the application's word on a record. False if the record is settled already, or lost. */
+    public boolean settle(R record, WorkerVerdict verdict, long nowMs) {
+        if (record.state != HeldRecord.State.RUNNING) {
+            return false;
+        }
+        switch (verdict.kind()) {
+            case RENEW -> renew(record, nowMs);
+            case ACK -> {
+                prefetch.finished(nowMs - record.sinceMs, nowMs);
+                held.finish(record);
+                say(record, verdict, nowMs);
+            }
+            case RETRY, REJECT, UNTRIED -> withdraw(record, verdict, nowMs);
+        }
+        return true;
+    }
+
+    private void renew(R record, long nowMs) {
+        if (!record.isRenewing) {
+            record.isRenewing = true;
+            say(record, WorkerVerdict.RENEW, nowMs);
+        }
+    }
+
+    private void withdraw(R record, WorkerVerdict verdict, long nowMs) {
+        held.withdraw(record).forEach(later -> say(later, WorkerVerdict.UNTRIED, nowMs));
+        say(record, verdict, nowMs);
+    }
+
+    private void say(R record, WorkerVerdict verdict, long nowMs) {
+        outbox.add(record, verdict);
+        lingering++;
+        flushMs = Math.min(flushMs, nowMs + LINGER_MS);
+    }
+
+    private void lose(R record, Failure why, long nowMs) {
+        if (record.isHeld()) {
+            held.withdraw(record).forEach(later -> say(later, WorkerVerdict.UNTRIED, nowMs));
+            record.state = HeldRecord.State.LOST;
+            effects.add(new WorkerEffect.Ended<>(record, why));
+        }
+    }
+
+    /** Takes no more records, and gives back those that have not begun. */
+    public void stop(long nowMs) {
+        isStopping = true;
+        held.all().forEach(record -> giveBackIfUnbegun(record, nowMs));
+    }
+
+    private void giveBackIfUnbegun(R record, long nowMs) {
+        if (record.isHeld() && record.state != HeldRecord.State.RUNNING) {
+            withdraw(record, WorkerVerdict.UNTRIED, nowMs);
+        }
+    }
+
+    /** Ends every record with this failure. */
+    public void abandon(Failure why, long nowMs) {
+        isStopping = true;
+        leaders.keySet().forEach(partition -> abandon(partition, why, nowMs));
+        leaders = Map.of();
+        credit.assign(List.of());
+    }
+
+    private void abandon(PartitionId partition, Failure why, long nowMs) {
+        held.of(partition).forEach(record -> lose(record, why, nowMs));
+        outbox.abandon(partition).stream()
+                .filter(entry -> !entry.isRenewal())
+                .forEach(entry -> effects.add(new WorkerEffect.Ended<>(entry.record(), why)));
+    }
+
+    // ---- the leaders
+
+    /** These are the partitions of the worker's topics now. */
+    public void assign(Map<PartitionId, ClusterView.Partition> now, long nowMs) {
+        leaders.forEach((partition, before) -> {
+            if (!now.containsKey(partition)) {
+                abandon(partition, new Failure(ErrorCode.UNKNOWN_TOPIC, "the record's topic was deleted"), nowMs);
+            } else if (!now.get(partition).equals(before)) {
+                outbox.startOver(partition);
+            }
+        });
+        leaders = Map.copyOf(now);
+        credit.assign(now.values().stream()
+                .map(ClusterView.Partition::leader)
+                .filter(leader -> leader >= 0)
+                .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /**
+     * A leader has answered its credit.
+     *
+     * @param unusable leased records that the shell could not read
+     * @param hasFailed true if a partition could not be served
+     */
+    public void taken(int leader, List<R> records, List<R> unusable, boolean hasFailed, long nowMs) {
+        records.forEach(record -> arrived(leader, record, isStopping, nowMs));
+        unusable.forEach(record -> arrived(leader, record, true, nowMs));
+        if (records.isEmpty() && (hasFailed || !unusable.isEmpty())) {
+            credit.failed(leader, nowMs);
+        } else {
+            credit.answered(leader, !records.isEmpty());
+        }
+    }
+
+    private void arrived(int leader, R record, boolean goesBack, long nowMs) {
+        R earlier = held.at(record.partition, record.offset);
+        if (earlier != null) {
+            lose(earlier, DELIVERED_AGAIN, nowMs);
+        }
+        record.sinceMs = nowMs;
+        record.leaseEndMs = nowMs + record.terms.leaseMs();
+        held.add(record);
+        if (goesBack) {
+            withdraw(record, WorkerVerdict.UNTRIED, nowMs);
+        }
+        ClusterView.Partition led = leaders.get(record.partition);
+        if (led == null) {
+            abandon(record.partition, new Failure(ErrorCode.UNKNOWN_TOPIC, "the record's topic was deleted"), nowMs);
+        } else if (led.leader() != leader) {
+            outbox.startOver(record.partition);
+        }
+    }
+
+    public void hasWork(int leader) {
+        credit.hasWork(leader);
+    }
+
+    /** A leader has answered settlements. {@code failure} is null if they are stored. */
+    public void settled(long number, Failure failure, List<OffsetRun> lost, long nowMs) {
+        SettlementOutbox.Sent<R> sent = outbox.answered(number);
+        if (sent == null) {
+            return;
+        }
+        if (failure != null && failure.code().isRetriable()) {
+            outbox.sendAgain(sent, nowMs);
+            return;
+        }
+        Function<R, Failure> failureOf =
+                record -> failure == null && OffsetRun.contain(lost, record.offset) ? NOT_HELD : failure;
+        sent.shown().forEach(record -> extend(record, failureOf.apply(record), nowMs));
+        for (SettlementOutbox.Entry<R> entry : sent.entries()) {
+            R record = entry.record();
+            if (entry.isRenewal()) {
+                record.isRenewing = false;
+                extend(record, failureOf.apply(record), nowMs);
+            } else {
+                effects.add(new WorkerEffect.Ended<>(record, failureOf.apply(record)));
+            }
+        }
+    }
+
+    private void extend(R record, Failure failure, long nowMs) {
+        if (failure != null) {
+            lose(record, failure, nowMs);
+        } else if (record.isHeld()) {
+            record.leaseEndMs = nowMs + record.terms.leaseMs();
+            effects.add(new WorkerEffect.Renewed<>(record));
+        }
+    }
+
+    /** A leader says that leases have expired. A former leader's word does not count, as they may be reclaimed. */
+    public void expired(int leader, PartitionId partition, List<OffsetRun> offsets, long nowMs) {
+        if (leaders.containsKey(partition) && leaders.get(partition).leader() == leader) {
+            held.of(partition).stream()
+                    .filter(record -> OffsetRun.contain(offsets, record.offset))
+                    .forEach(record -> lose(record, EXPIRED, nowMs));
+        }
+    }
+
+    /** The session with a leader has ended, which has released its leases there. */
+    public void disconnected(int leader, long nowMs) {
+        credit.failed(leader, nowMs);
+        leaders.forEach((partition, led) -> {
+            if (led.leader() == leader) {
+                outbox.startOverLater(partition, nowMs);
+            }
+        });
+    }
+
+    // ---- the shell
+
+    public boolean needsPoll(long nowMs) {
+        return !effects.isEmpty()
+                || (lingering > 0 && (!isFlushTimed || isFlushDue(nowMs)))
+                || (free(nowMs) > 0 && credit.hasTaker(nowMs));
+    }
+
+    /** Returns all that is to be done now. A leader's settlements come before its credit. */
+    public List<WorkerEffect<R>> poll(long nowMs) {
+        if (nowMs >= sweepMs) {
+            sweepMs = nowMs + SWEEP_MS;
+            held.all().forEach(record -> sweep(record, nowMs));
+        }
+        Map<Integer, Integer> grants = credit.grant(free(nowMs), nowMs);
+        if (lingering == 0 || isFlushDue(nowMs) || !grants.isEmpty()) {
+            outbox.flush(leaders, nowMs, effects);
+            lingering = 0;
+            flushMs = Long.MAX_VALUE;
+        }
+        isFlushTimed = lingering > 0;
+        grants.forEach((leader, records) -> effects.add(new WorkerEffect.Grant<>(leader, records)));
+        List<WorkerEffect<R>> due = effects;
+        effects = new ArrayList<>();
+        return due;
+    }
+
+    private void sweep(R record, long nowMs) {
+        int leaseMs = record.terms.leaseMs();
+        if (nowMs >= record.leaseEndMs) {
+            lose(record, EXPIRED, nowMs);
+        } else if (record.state != HeldRecord.State.RUNNING) {
+            if (nowMs - record.sinceMs >= Math.min(UNBEGUN_MS_MAX, leaseMs / 3)) {
+                giveBackIfUnbegun(record, nowMs);
+            }
+        } else if (renewsByItself && record.terms.isRenewable() && record.leaseEndMs - nowMs < leaseMs * 2L / 3) {
+            renew(record, nowMs);
+        }
+    }
+
+    private boolean isFlushDue(long nowMs) {
+        return nowMs >= flushMs || lingering >= LINGERING_MAX || held.runningCount() + held.readyCount() == 0;
+    }
+
+    /** Records that wait for their key fill no place of the application, so they count only against the prefetch. */
+    private int free(long nowMs) {
+        if (isStopping) {
+            return 0;
+        }
+        int ahead = held.unbegunBytes() < PREFETCH_BYTES_MAX ? prefetch.records(nowMs) : 0;
+        int forPlaces = wanted - held.readyCount() - credit.outstanding();
+        int forPrefetch = ahead - held.unbegunCount() - credit.outstanding();
+        // Half the prefetch at a time makes for large answers.
+        int free = forPlaces > 0 || 2 * forPrefetch >= ahead ? Math.max(forPlaces, forPrefetch) : 0;
+        return Math.max(0, Math.min(free, recordsMax));
+    }
+
+    /** {@link Long#MAX_VALUE} if only an event can give it something to do. */
+    public long nextPollMs(long nowMs) {
+        boolean isBusy = held.runningCount() + held.unbegunCount() > 0 || outbox.hasWaiting() || credit.hasPause(nowMs);
+        return Math.min(flushMs, isBusy ? sweepMs : Long.MAX_VALUE);
+    }
+
+    public boolean hasReady() {
+        return held.readyCount() > 0;
+    }
+
+    /** True while a leader has credit, or would get some. */
+    public boolean isAsking(long nowMs) {
+        return credit.outstanding() > 0 || (!isStopping && credit.hasTaker(nowMs));
+    }
+
+    /** True if the leaders have answered all settlements. */
+    public boolean isConfirmed() {
+        return outbox.isConfirmed();
+    }
+}

@@ -1,0 +1,28 @@
+package io.lograft.client.core.queue;
+
+/**
+ * What a worker says about a record.
+ *
+ * @param pauseMs before the next attempt; {@link #BY_QUEUE} for the queue's own pause
+ */
+public record WorkerVerdict(Kind kind, long pauseMs, String reason) {
+    public static final long BY_QUEUE = -1;
+    public static final WorkerVerdict ACK = new WorkerVerdict(Kind.ACK, BY_QUEUE, "");
+    public static final WorkerVerdict RENEW = new WorkerVerdict(Kind.RENEW, BY_QUEUE, "");
+    public static final WorkerVerdict UNTRIED = new WorkerVerdict(Kind.UNTRIED, BY_QUEUE, "");
+
+    /** Brokers keep no more. */
+    private static final int REASON_CHARS_MAX = 200;
+
+    public enum Kind {
+        ACK,
+        RETRY,
+        REJECT,
+        RENEW,
+        UNTRIED
+    }
+
+    public WorkerVerdict {
+        reason = reason.length() <= REASON_CHARS_MAX ? reason : reason.substring(0, REASON_CHARS_MAX);
+    }
+}

@@ -1,0 +1,82 @@
+package io.lograft.client.queue;
+
+import io.lograft.client.Consumer;
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
+import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.transport.ClientLoop;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.RecordHeader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * Reads where a queue's dead letters came from. Its position is that of the consumer group {@code QUEUE.redrive}, so each
+ * dead letter is read once. Other queues' dead letters in the same topic are skipped.
+ */
+final class DeadLetterReader {
+    private static final String HEADER = "__dlq.errors.";
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private DeadLetterReader() {}
+
+    /** Passes on the dead letters that are there now, some at a time. Those for which the action throws come again. */
+    static void read(
+            Consumer consumer,
+            String queue,
+            String topic,
+            long timeoutMs,
+            BiConsumer<TopicPartition, List<Long>> action) {
+        List<TopicPartition> partitions = consumer.partitionsOf(topic);
+        // A record that dies again meanwhile must not be chased.
+        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        consumer.assign(partitions);
+        long deadlineMs = ClientLoop.nowMs() + timeoutMs;
+        while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
+            Map<TopicPartition, List<Long>> sources = new HashMap<>();
+            Map<TopicPartition, OffsetAndMetadata> read = new HashMap<>();
+            for (ConsumerRecord letter : consumer.poll(POLL)) {
+                if (letter.offset() < ends.get(letter.topicPartition())) {
+                    addSource(letter, queue, sources);
+                    read.put(letter.topicPartition(), OffsetAndMetadata.of(letter.offset() + 1));
+                }
+            }
+            if (!read.isEmpty()) {
+                sources.forEach(action);
+                consumer.commit(read);
+                deadlineMs = ClientLoop.nowMs() + timeoutMs;
+            } else if (ClientLoop.nowMs() >= deadlineMs) {
+                throw new LograftException(
+                        ErrorCode.REQUEST_TIMED_OUT, "topic '" + topic + "' gave no records for " + timeoutMs + " ms");
+            }
+        }
+    }
+
+    /** The last header of a name counts: a record may have been another queue's dead letter before. */
+    private static void addSource(ConsumerRecord letter, String queue, Map<TopicPartition, List<Long>> sources) {
+        Map<String, String> headers = new HashMap<>();
+        for (RecordHeader header : letter.headers()) {
+            if (header.key().startsWith(HEADER) && header.value() != null) {
+                headers.put(
+                        header.key().substring(HEADER.length()), new String(header.value(), StandardCharsets.UTF_8));
+            }
+        }
+        String partition = headers.getOrDefault("partition", "");
+        String offset = headers.getOrDefault("offset", "");
+        if (queue.equals(headers.get("group"))
+                && headers.containsKey("topic")
+                && partition.matches("[0-9]{1,9}")
+                && offset.matches("[0-9]{1,18}")) {
+            sources.computeIfAbsent(
+                            new TopicPartition(headers.get("topic"), Integer.parseInt(partition)),
+                            source -> new ArrayList<>())
+                    .add(Long.parseLong(offset));
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.lograft.client.queue;
+
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
+import io.lograft.client.core.queue.WorkerVerdict;
+import io.lograft.client.transport.queue.LeasedRecord;
+import io.lograft.client.transport.queue.WorkerRuntime;
+import io.lograft.model.ErrorCode;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A record that this worker has leased. Settle it once.
+ *
+ * <pre>{@code
+ * for (Delivery delivery : worker.receive(Duration.ofSeconds(1))) {
+ *     bill(delivery.record().valueText());
+ *     delivery.ack();
+ * }
+ * }</pre>
+ *
+ * <p>May be used by any thread, and no method blocks. The futures complete once the settlement is stored, on the client's
+ * network thread. They fail with LEASE_LOST if it cannot be confirmed; the record may then be delivered again. A second
+ * settlement is ignored, and returns the future of the first.
+ */
+public final class Delivery {
+    private final WorkerRuntime runtime;
+    private final String member;
+    private final LeasedRecord leased;
+    private final ConsumerRecord record;
+
+    Delivery(WorkerRuntime runtime, String member, LeasedRecord leased, ConsumerRecord record) {
+        this.runtime = runtime;
+        this.member = member;
+        this.leased = leased;
+        this.record = record;
+    }
+
+    public ConsumerRecord record() {
+        return record;
+    }
+
+    /** 1 for the first delivery. */
+    public int attempt() {
+        return leased.attempt();
+    }
+
+    /** The record is done. */
+    public CompletableFuture<Void> ack() {
+        return settle(DeliveryOutcome.ACK);
+    }
+
+    /** The attempt has failed. The record comes again after the queue's pause, unless this was its last attempt. */
+    public CompletableFuture<Void> retry() {
+        return retry("");
+    }
+
+    /** The same with a reason, which {@code queue explain} and the dead letter show. */
+    public CompletableFuture<Void> retry(String reason) {
+        return settle(DeliveryOutcome.retry(reason));
+    }
+
+    /** The same with another pause. Throws IllegalArgumentException for one beyond the topic's retention. */
+    public CompletableFuture<Void> retryAfter(Duration pause) {
+        return settle(DeliveryOutcome.retryAfter(pause, ""));
+    }
+
+    /** The record goes to the dead-letter topic at once. */
+    public CompletableFuture<Void> reject(String reason) {
+        return settle(DeliveryOutcome.reject(reason));
+    }
+
+    /** Gives back a record that was not begun. No attempt is counted. */
+    public CompletableFuture<Void> release() {
+        return settle(DeliveryOutcome.RELEASE);
+    }
+
+    /** Starts the lease again. The record stays unsettled. */
+    public CompletableFuture<Void> renew() {
+        return settle(DeliveryOutcome.RENEW);
+    }
+
+    /** Any of the above. */
+    public CompletableFuture<Void> settle(DeliveryOutcome outcome) {
+        outcome.checkPause(leased.terms().retentionMs());
+        if (outcome.verdict.kind() != WorkerVerdict.Kind.RENEW) {
+            runtime.settle(leased, outcome.verdict);
+            return leased.ended();
+        }
+        return leased.terms().isRenewable()
+                ? runtime.renew(leased)
+                : CompletableFuture.failedFuture(new LograftException(
+                        ErrorCode.INVALID_REQUEST, "the queue has share.renew.acknowledge.enable=false"));
+    }
+
+    /** The future of the settlement, whenever that is made. It also fails if the lease is lost before. */
+    public CompletableFuture<Void> settled() {
+        return leased.ended();
+    }
+
+    /** True once the lease is known to have ended without a confirmed settlement. Long work can then stop early. */
+    public boolean isLost() {
+        return leased.ended().isCompletedExceptionally();
+    }
+
+    /** Lets another process settle the record, by {@link Queues#settle}. See {@link QueueOptions#withReceipts}. */
+    public String receipt() {
+        return new LeaseReceipt(
+                        member,
+                        record.topicPartition(),
+                        record.offset(),
+                        leased.terms().retentionMs())
+                .text();
+    }
+
+    /** For example {@code orders-3@42, attempt 2}. */
+    @Override
+    public String toString() {
+        return record + ", attempt " + attempt();
+    }
+}

@@ -1,0 +1,50 @@
+package io.lograft.client.queue;
+
+import io.lograft.client.core.queue.WorkerVerdict;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a worker says about a record, as a value.
+ *
+ * <pre>{@code
+ * cluster.queues().settle("billing", receipt, DeliveryOutcome.reject("no such customer"));
+ * }</pre>
+ *
+ * <p>Immutable. {@link Delivery} explains the outcomes.
+ */
+public final class DeliveryOutcome {
+    public static final DeliveryOutcome ACK = new DeliveryOutcome(WorkerVerdict.ACK);
+    public static final DeliveryOutcome RELEASE = new DeliveryOutcome(WorkerVerdict.UNTRIED);
+    public static final DeliveryOutcome RENEW = new DeliveryOutcome(WorkerVerdict.RENEW);
+
+    final WorkerVerdict verdict;
+
+    private DeliveryOutcome(WorkerVerdict verdict) {
+        this.verdict = verdict;
+    }
+
+    public static DeliveryOutcome retry(String reason) {
+        return new DeliveryOutcome(new WorkerVerdict(WorkerVerdict.Kind.RETRY, WorkerVerdict.BY_QUEUE, reason));
+    }
+
+    public static DeliveryOutcome retryAfter(Duration pause, String reason) {
+        if (pause.isNegative()) {
+            throw new IllegalArgumentException("the pause " + pause + " is negative");
+        }
+        return new DeliveryOutcome(
+                new WorkerVerdict(WorkerVerdict.Kind.RETRY, TimeUnit.MILLISECONDS.convert(pause), reason));
+    }
+
+    public static DeliveryOutcome reject(String reason) {
+        return new DeliveryOutcome(new WorkerVerdict(WorkerVerdict.Kind.REJECT, WorkerVerdict.BY_QUEUE, reason));
+    }
+
+    /** Throws if retention would delete the record during its pause. {@code retentionMs} is -1 for none. */
+    void checkPause(long retentionMs) {
+        if (retentionMs >= 0 && verdict.pauseMs() > retentionMs) {
+            throw new IllegalArgumentException("a pause of " + verdict.pauseMs()
+                    + " ms is longer than the topic's retention.ms of " + retentionMs);
+        }
+    }
+}

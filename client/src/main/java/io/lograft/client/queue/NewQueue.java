@@ -1,0 +1,80 @@
+package io.lograft.client.queue;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A queue to be created. By default it starts at the earliest record, reads only committed transactions, and obeys
+ * delays. It tries a record 10 times, with pauses from 1 second to 5 minutes, and then writes it to {@code dlq.NAME}.
+ *
+ * <pre>{@code
+ * cluster.queues().create(NewQueue.of("billing", "orders").withKeyOrder().withAttempts(5));
+ * }</pre>
+ *
+ * <p>Immutable.
+ *
+ * @param settings those that differ from the defaults
+ */
+public record NewQueue(String name, List<String> topics, Map<String, String> settings) {
+
+    public NewQueue {
+        topics = List.copyOf(topics);
+        settings = Map.copyOf(settings);
+    }
+
+    public static NewQueue of(String name, String... topics) {
+        return of(name, List.of(topics));
+    }
+
+    public static NewQueue of(String name, List<String> topics) {
+        return new NewQueue(name, topics, Map.of());
+    }
+
+    /** The records of a key begin in order, with one worker at a time. */
+    public NewQueue withKeyOrder() {
+        return withSetting(QueueKeys.ORDER, "key");
+    }
+
+    public NewQueue withAttempts(int count) {
+        return withSetting(QueueKeys.ATTEMPTS, String.valueOf(count));
+    }
+
+    /** The pause after a failed attempt doubles from the first length to the longest. */
+    public NewQueue withBackoff(Duration first, Duration longest) {
+        return withSetting(QueueKeys.BACKOFF, String.valueOf(first.toMillis()))
+                .withSetting(QueueKeys.BACKOFF_MAX, String.valueOf(longest.toMillis()));
+    }
+
+    /** The topic is created if it is missing. With an empty name, dead records are only counted. */
+    public NewQueue withDeadLetterTopic(String topic) {
+        return withSetting(QueueKeys.DEAD_LETTER_TOPIC, topic);
+    }
+
+    public NewQueue withSetting(String key, String value) {
+        Map<String, String> more = new HashMap<>(settings);
+        more.put(key, value);
+        return new NewQueue(name, topics, more);
+    }
+
+    Map<String, String> defaults() {
+        return Map.of(
+                QueueKeys.OFFSET_RESET, "earliest",
+                QueueKeys.ISOLATION, "read_committed",
+                QueueKeys.DELAYS, "true",
+                QueueKeys.ATTEMPTS, "10",
+                QueueKeys.BACKOFF, "1000",
+                QueueKeys.BACKOFF_MAX, "300000",
+                QueueKeys.DEAD_LETTER_TOPIC, defaultDeadLetterTopic());
+    }
+
+    /** A queue's name may have characters that a topic's may not. */
+    private String defaultDeadLetterTopic() {
+        return "dlq." + name.replaceAll("[^a-zA-Z0-9._-]", "_");
+    }
+
+    String deadLetterTopic() {
+        return settings.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, defaultDeadLetterTopic());
+    }
+}

@@ -1,0 +1,243 @@
+package io.lograft.client.queue;
+
+import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LograftException;
+import io.lograft.client.ReadMemory;
+import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.Session;
+import io.lograft.client.transport.queue.LeasedRecord;
+import io.lograft.client.transport.queue.WorkerRuntime;
+import io.lograft.client.transport.queue.WorkerSettings;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.DecodedRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A worker of a queue. Any number of workers share the queue's records, however few partitions there are.
+ *
+ * <pre>{@code
+ * try (QueueConsumer worker = cluster.queue("billing").subscribe("orders")) {
+ *     worker.process(16, delivery -> bill(delivery.record().valueText()));
+ * }
+ * }</pre>
+ *
+ * <p>May be used by many threads at once. If the queue has key order, a key's next record is delivered only after the one
+ * before is acknowledged. A failure that waiting does not end, such as a missing right, stops the worker and is thrown
+ * as {@link LograftException}.
+ */
+public final class QueueConsumer implements AutoCloseable {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final long WAIT_MS_MAX = Integer.MAX_VALUE;
+
+    private final Session session;
+    private final Queues queues;
+    private final Records records;
+    private final String queue;
+    private final QueueOptions options;
+    private final String member = UUID.randomUUID().toString();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    // Written under this object's lock.
+    private volatile WorkerRuntime runtime;
+    private volatile boolean isClosing;
+    private HandlerThreads handlers;
+
+    /** Makes the application's view of a record. */
+    public interface Records {
+        ConsumerRecord of(TopicPartition partition, DecodedRecord record, BatchHeader batch);
+    }
+
+    /** For {@code Lograft}, which hands it out. */
+    public QueueConsumer(Session session, Queues queues, Records records, String queue, QueueOptions options) {
+        this.session = session;
+        this.queues = queues;
+        this.records = records;
+        this.queue = Objects.requireNonNull(queue, "queue");
+        this.options = options;
+    }
+
+    /**
+     * Joins the queue, once. Without topics, the worker reads those that the queue has now. A queue that does not exist
+     * is created with the defaults of {@link NewQueue}.
+     */
+    public QueueConsumer subscribe(String... topics) {
+        return subscribe(List.of(topics));
+    }
+
+    /** The same for a collection. */
+    public synchronized QueueConsumer subscribe(Collection<String> topics) {
+        if (runtime != null || isClosing) {
+            throw new IllegalStateException("the worker has subscribed already, or is closed");
+        }
+        DescribeQueueResponse found = queues.forWorker(queue, List.copyOf(topics));
+        ReadMemory memory = options.memory;
+        WorkerSettings settings = new WorkerSettings(
+                queue,
+                member,
+                options.clientId,
+                List.copyOf(topics.isEmpty() ? found.getTopicsList() : topics),
+                found.getMetadataIndex(),
+                options.recordsMax,
+                options.hasReceipts,
+                new WorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
+        WorkerRuntime started = new WorkerRuntime(session, settings, QueueCalls::exception);
+        started.start(queues.timeoutMs());
+        runtime = started;
+        return this;
+    }
+
+    /** The worker's id in the queue's description. */
+    public String memberId() {
+        return member;
+    }
+
+    /** Like {@link #receive(Duration, int)}, up to the number in the worker's options. */
+    public List<Delivery> receive(Duration timeout) {
+        return receive(timeout, options.recordsMax);
+    }
+
+    /**
+     * Waits for records, and leases them for the queue's {@code share.record.lock.duration.ms}. Returns none after the
+     * timeout, or once the worker is closed. A leader that was asked is given up to a second beyond the timeout. If the
+     * thread is interrupted, it returns none and keeps its interrupt flag.
+     */
+    public List<Delivery> receive(Duration timeout, int recordsMax) {
+        if (recordsMax < 1) {
+            throw new IllegalArgumentException("recordsMax " + recordsMax + " is not positive");
+        }
+        try {
+            return take(recordsMax, Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(timeout), WAIT_MS_MAX)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        }
+    }
+
+    private List<Delivery> take(int recordsMax, long waitMs) throws InterruptedException {
+        WorkerRuntime running = subscribed();
+        List<LeasedRecord> taken = running.take(recordsMax, waitMs);
+        List<Delivery> deliveries = new ArrayList<>(taken.size());
+        for (LeasedRecord one : taken) {
+            deliveries.add(
+                    new Delivery(running, member, one, records.of(one.topicPartition(), one.content(), one.batch())));
+        }
+        return deliveries;
+    }
+
+    private WorkerRuntime subscribed() {
+        checkMayBlock();
+        if (runtime == null) {
+            throw new IllegalStateException("the worker has not subscribed");
+        }
+        return runtime;
+    }
+
+    private void checkMayBlock() {
+        if (session.isInLoop()) {
+            throw new IllegalStateException("a callback must not wait for the client that runs it");
+        }
+    }
+
+    /** Makes a {@link #receive} that waits return at once, or else the next one. Does nothing before subscribing. */
+    public void wakeup() {
+        if (runtime != null) {
+            runtime.wake();
+        }
+    }
+
+    /** From now on, the leases of received records are renewed until they are settled or the worker is closed. */
+    public QueueConsumer renewLeases() {
+        subscribed().renewByItself();
+        return this;
+    }
+
+    /**
+     * Runs the handler for each record, on this many threads, and renews the leases meanwhile. Returns once the worker is
+     * closed, by another thread or by a handler. An interrupt of the calling thread closes the worker too.
+     */
+    public void process(int concurrency, QueueHandler handler) {
+        if (concurrency < 1) {
+            throw new IllegalArgumentException("concurrency " + concurrency + " is not positive");
+        }
+        WorkerRuntime running = subscribed();
+        HandlerThreads threads = new HandlerThreads(queue, running, () -> take(1, WAIT_MS_MAX), handler);
+        synchronized (this) {
+            if (handlers != null) {
+                throw new IllegalStateException("the worker processes records already");
+            }
+            running.renewByItself();
+            threads.start(concurrency);
+            handlers = threads;
+        }
+        try {
+            CompletableFuture.anyOf(threads.ended(), threads.stopAsked(), closed)
+                    .get();
+        } catch (InterruptedException e) {
+            close();
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("none of these futures fails", e);
+        }
+        close();
+        threads.throwIfFailed();
+    }
+
+    public boolean isClosed() {
+        return closed.isDone();
+    }
+
+    /** Like {@link #close(Duration)}, within 30 seconds. */
+    @Override
+    public void close() {
+        close(CLOSE_TIMEOUT);
+    }
+
+    /**
+     * Takes no more records, waits for running handlers and for the confirmation of settlements, and leaves the queue.
+     * Handlers that run longer are interrupted. Unsettled records are released, and their attempts count. If a handler
+     * calls this, it returns at once, and {@link #process} does the rest.
+     */
+    public void close(Duration timeout) {
+        checkMayBlock();
+        long deadlineMs = ClientLoop.nowMs() + Math.min(TimeUnit.MILLISECONDS.convert(timeout), WAIT_MS_MAX);
+        HandlerThreads threads;
+        boolean isFirst;
+        synchronized (this) {
+            threads = handlers;
+            if (threads != null && threads.hasCurrentThread()) {
+                threads.askToStop();
+                return;
+            }
+            isFirst = !isClosing;
+            isClosing = true;
+        }
+        if (!isFirst) {
+            closed.join();
+            return;
+        }
+        try {
+            if (runtime != null) {
+                runtime.stop();
+                if (threads != null) {
+                    threads.await(deadlineMs - ClientLoop.nowMs());
+                }
+                runtime.close(Math.max(0, deadlineMs - ClientLoop.nowMs()));
+            }
+        } finally {
+            if (threads != null) {
+                threads.interrupt();
+            }
+            closed.complete(null);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.client.queue;
+
+import io.lograft.model.TopicPartition;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * A queue, its workers, and how its partitions stand.
+ *
+ * <pre>{@code
+ * QueueDescription queue = cluster.queues().describe("billing");
+ * System.out.println(queue.lag() + " records wait for " + queue.workers().size() + " workers");
+ * }</pre>
+ *
+ * <p>Immutable.
+ *
+ * @param state {@code Empty} or {@code Stable}
+ * @param settings all of them, with the brokers' defaults
+ * @param topics those that the queue has started on
+ */
+public record QueueDescription(
+        String name,
+        String state,
+        int coordinator,
+        SortedMap<String, String> settings,
+        List<String> topics,
+        List<Worker> workers,
+        List<Progress> partitions) {
+
+    /** The number of unfinished records. */
+    public long lag() {
+        return partitions.stream().mapToLong(Progress::lag).sum();
+    }
+
+    /** A member of either protocol. */
+    public record Worker(String id, String clientId, String host, List<String> topics, long joinedAtMs) {}
+
+    /**
+     * How one partition stands.
+     *
+     * @param startOffset every record below is finished; -1 if the queue has not started here, or the leader is silent
+     * @param waiting records that pause before a retry
+     * @param behind records that wait for an earlier one of their key
+     * @param dying records whose dead letter is not written yet
+     * @param expired records that retention deleted before they were finished
+     * @param oldestAgeMs of the oldest unfinished record whose time has come
+     * @param obstacle why the partition as a whole does not go on, or why nothing is known of it; else empty
+     * @param holdups only from {@code explain}: up to 20, those with the most records behind them first
+     */
+    public record Progress(
+            TopicPartition partition,
+            long startOffset,
+            long endOffset,
+            long ready,
+            long leased,
+            long waiting,
+            long delayed,
+            long behind,
+            long dying,
+            long dead,
+            long expired,
+            long oldestAgeMs,
+            String obstacle,
+            List<Held> holdups) {
+
+        /** The number of unfinished records. */
+        public long lag() {
+            return ready + leased + waiting + delayed + behind + dying;
+        }
+    }
+
+    /**
+     * An unfinished record, and why it is not delivered now.
+     *
+     * @param key its first 1,024 bytes
+     * @param cause READY, LEASED, WAITING, DELAYED or DYING
+     * @param attempts those that have failed
+     * @param member who holds the lease; else empty
+     * @param sinceMs when the lease began; else 0
+     * @param untilMs when the lease ends or the record is due; else 0
+     * @param behind how many later records of its key wait for it
+     * @param reason of its last failure, if the leader knows it
+     */
+    public record Held(
+            long offset,
+            Optional<ByteBuffer> key,
+            String cause,
+            int attempts,
+            String member,
+            long sinceMs,
+            long untilMs,
+            long behind,
+            String reason) {}
+}

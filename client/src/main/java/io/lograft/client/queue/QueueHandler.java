@@ -1,0 +1,14 @@
+package io.lograft.client.queue;
+
+/**
+ * The work on one record of a queue. It is called by several threads at once.
+ *
+ * <pre>{@code
+ * worker.process(16, delivery -> bill(delivery.record().valueText()));
+ * }</pre>
+ */
+@FunctionalInterface
+public interface QueueHandler {
+    /** A return acknowledges the record and an exception retries it, unless the handler has settled it itself. */
+    void handle(Delivery delivery) throws Exception;
+}

@@ -1,0 +1,92 @@
+package io.lograft.client.queue;
+
+import io.lograft.client.core.Failure;
+import io.lograft.client.transport.WireFailures;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.proto.v1.QueuePartitionReport;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The SDK's values for the answers about queues. Pure. */
+final class QueueReplies {
+    private QueueReplies() {}
+
+    static QueueDescription description(
+            String name, DescribeQueueResponse queue, Map<TopicPartition, QueuePartitionReport> reports) {
+        return new QueueDescription(
+                name,
+                queue.getState(),
+                queue.getCoordinator(),
+                Collections.unmodifiableSortedMap(new TreeMap<>(queue.getSettingsMap())),
+                List.copyOf(queue.getTopicsList()),
+                queue.getMembersList().stream().map(QueueReplies::worker).toList(),
+                new TreeMap<>(reports)
+                        .entrySet().stream()
+                                .map(report -> progress(report.getKey(), report.getValue()))
+                                .toList());
+    }
+
+    private static QueueDescription.Worker worker(DescribeQueueResponse.Member member) {
+        return new QueueDescription.Worker(
+                member.getId(),
+                member.getClientId(),
+                member.getHost(),
+                List.copyOf(member.getTopicsList()),
+                member.getJoinedAtMs());
+    }
+
+    private static QueueDescription.Progress progress(TopicPartition partition, QueuePartitionReport report) {
+        boolean isKnown = !report.hasFailure();
+        return new QueueDescription.Progress(
+                partition,
+                isKnown ? report.getStartOffset() : -1,
+                isKnown ? report.getEndOffset() : -1,
+                report.getReady(),
+                report.getLeased(),
+                report.getWaiting(),
+                report.getDelayed(),
+                report.getBehind(),
+                report.getDying(),
+                report.getDead(),
+                report.getExpired(),
+                report.getOldestAgeMs(),
+                isKnown ? report.getObstacle() : report.getFailure().getMessage(),
+                report.getHoldupsList().stream().map(QueueReplies::held).toList());
+    }
+
+    private static QueueDescription.Held held(QueuePartitionReport.Unfinished record) {
+        return new QueueDescription.Held(
+                record.getOffset(),
+                record.hasKey() ? Optional.of(record.getKey().asReadOnlyByteBuffer()) : Optional.empty(),
+                record.getCause(),
+                record.getAttempts(),
+                record.getMember(),
+                record.getSinceMs(),
+                record.getUntilMs(),
+                record.getBehind(),
+                record.getReason());
+    }
+
+    /** Null if no partition has failed. */
+    static Failure firstFailure(Collection<QueuePartitionReport> reports) {
+        return reports.stream()
+                .filter(QueuePartitionReport::hasFailure)
+                .map(report -> WireFailures.read(report.getFailure()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Throws if a partition has failed. */
+    static long changedCount(Collection<QueuePartitionReport> reports) {
+        Failure failure = firstFailure(reports);
+        if (failure != null) {
+            throw QueueCalls.exception(failure);
+        }
+        return reports.stream().mapToLong(QueuePartitionReport::getChangedCount).sum();
+    }
+}

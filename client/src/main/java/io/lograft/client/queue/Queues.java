@@ -1,0 +1,351 @@
+package io.lograft.client.queue;
+
+import com.google.protobuf.ByteString;
+import io.lograft.client.Admin;
+import io.lograft.client.Consumer;
+import io.lograft.client.LograftException;
+import io.lograft.client.NewTopic;
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.group.GroupListing;
+import io.lograft.client.group.OffsetTarget;
+import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.Session;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.AlterQueueRequest;
+import io.lograft.proto.v1.CommandQueueRequest;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.DeleteQueueRequest;
+import io.lograft.proto.v1.DescribeQueueRequest;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.ResetQueueRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * An operator's calls about queues.
+ *
+ * <pre>{@code
+ * Queues queues = cluster.queues();
+ * queues.create(NewQueue.of("billing", "orders").withKeyOrder());
+ * queues.explain("billing").partitions().forEach(System.out::println);
+ * }</pre>
+ *
+ * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
+ * LograftException}: with UNKNOWN_GROUP if there is no such queue, and with INCONSISTENT_GROUP_PROTOCOL if the name is a
+ * consumer group's.
+ */
+public final class Queues {
+    private static final String TAKES_DEAD_LETTERS = "errors.deadletterqueue.group.enable";
+    private static final int REDRIVEN_MAX = 256;
+
+    /** A description does not wait longer for a partition without a leader. */
+    private static final long DESCRIBE_MS_MAX = 5_000;
+
+    private final Admin admin;
+    private final Function<String, Consumer> consumers;
+    private final QueueCalls calls;
+    private final long timeoutMs;
+
+    /**
+     * The outcome of {@link #redrive}.
+     *
+     * @param deadLetters how many were read
+     * @param offered how many of their records are ready again. The others are unfinished, or no longer in their topic
+     */
+    public record Redriven(long deadLetters, long offered) {}
+
+    /** For {@code Admin}, which hands it out. {@code consumers} makes a consumer for a group. */
+    public Queues(Session session, Admin admin, Function<String, Consumer> consumers, Duration timeout) {
+        this.admin = admin;
+        this.consumers = consumers;
+        this.timeoutMs = timeout.toMillis();
+        this.calls = new QueueCalls(session, timeoutMs);
+    }
+
+    long timeoutMs() {
+        return timeoutMs;
+    }
+
+    /**
+     * Creates a queue and its dead-letter topic, and fixes its first offsets. Returns false if the queue exists; its
+     * settings then stay as they are.
+     */
+    public boolean create(NewQueue queue) {
+        CreateQueueRequest request = CreateQueueRequest.newBuilder()
+                .setQueue(queue.name())
+                .putAllSettings(queue.settings())
+                .putAllDefaultSettings(queue.defaults())
+                .addAllTopics(queue.topics())
+                .build();
+        boolean existed = create(request.toBuilder().setValidateOnly(true).build());
+        if (!existed) {
+            checkExist(queue.topics());
+            prepareDeadLetterTopic(queue.deadLetterTopic(), queue.topics());
+            existed = create(request);
+        }
+        DescribeQueueResponse created = find(queue.name());
+        // A queue without topics is one whose creation broke off.
+        if (!existed || created.getTopicsCount() == 0) {
+            start(queue.name(), created, queue.topics());
+        }
+        return !existed;
+    }
+
+    private boolean create(CreateQueueRequest request) {
+        return calls.coordinator(request.getQueue(), QueueServiceGrpc.getCreateQueueMethod(), request)
+                .getExisted();
+    }
+
+    private void checkExist(Collection<String> topics) {
+        topics.forEach(admin::describeTopic);
+    }
+
+    /** The owner of an existing topic has to allow dead letters, since the broker writes them. */
+    private void prepareDeadLetterTopic(String name, List<String> sources) {
+        if (name.isEmpty()) {
+            return;
+        }
+        if (sources.contains(name)) {
+            throw new LograftException(
+                    ErrorCode.INVALID_CONFIG, "a queue cannot read its own dead-letter topic '" + name + "'");
+        }
+        if (admin.listTopics().stream().noneMatch(topic -> topic.name().equals(name))) {
+            try {
+                admin.createTopic(NewTopic.of(name).withPartitions(1).withConfig(TAKES_DEAD_LETTERS, "true"));
+            } catch (LograftException e) {
+                if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                    throw e;
+                }
+            }
+        }
+        if (!Boolean.parseBoolean(admin.describeTopic(name).configs().get(TAKES_DEAD_LETTERS))) {
+            throw new LograftException(
+                    ErrorCode.INVALID_CONFIG,
+                    "topic '" + name + "' takes no dead letters: set " + TAKES_DEAD_LETTERS
+                            + "=true on it, or name another topic");
+        }
+    }
+
+    /** Makes the queue start on more topics, by its {@code share.auto.offset.reset}. */
+    public void addTopics(String queue, Collection<String> topics) {
+        checkExist(topics);
+        start(queue, find(queue), topics);
+    }
+
+    private void start(String queue, DescribeQueueResponse found, Collection<String> topics) {
+        topics.forEach(calls::topic);
+        QueueReplies.changedCount(
+                command(commandOf(queue, found, CommandQueueRequest.Kind.KIND_START), topics, timeoutMs)
+                        .values());
+    }
+
+    /** Creates the queue if it is missing and has topics. */
+    DescribeQueueResponse forWorker(String queue, List<String> topics) {
+        DescribeQueueResponse found;
+        try {
+            found = find(queue);
+        } catch (LograftException e) {
+            if (e.code() != ErrorCode.UNKNOWN_GROUP || topics.isEmpty()) {
+                throw e;
+            }
+            create(NewQueue.of(queue, topics));
+            found = find(queue);
+        }
+        if (topics.isEmpty() && found.getTopicsCount() == 0) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no topic yet: name one");
+        }
+        ClusterView view = calls.view();
+        checkExist(topics.stream().filter(name -> view.topic(name).isEmpty()).toList());
+        return found;
+    }
+
+    private DescribeQueueResponse find(String queue) {
+        return calls.coordinator(
+                queue,
+                QueueServiceGrpc.getDescribeQueueMethod(),
+                DescribeQueueRequest.newBuilder().setQueue(queue).build());
+    }
+
+    /** Sets and removes settings. A removed one has the brokers' default. A missing dead-letter topic is created. */
+    public void alter(String queue, Map<String, String> set, Collection<String> remove) {
+        prepareDeadLetterTopic(
+                set.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, ""), find(queue).getTopicsList());
+        calls.coordinator(
+                queue,
+                QueueServiceGrpc.getAlterQueueMethod(),
+                AlterQueueRequest.newBuilder()
+                        .setQueue(queue)
+                        .putAllSet(set)
+                        .addAllRemove(remove)
+                        .build());
+    }
+
+    /** All queues, in order of their names. */
+    public List<GroupListing> list() {
+        return admin.groups().list().stream()
+                .filter(group -> group.kind().equals("share"))
+                .toList();
+    }
+
+    public QueueDescription describe(String queue) {
+        return describe(queue, CommandQueueRequest.Kind.KIND_DESCRIBE, null);
+    }
+
+    /** The description, with the records that hold others up. */
+    public QueueDescription explain(String queue) {
+        return describe(queue, CommandQueueRequest.Kind.KIND_EXPLAIN, null);
+    }
+
+    /** The description, with the record that holds up this key. */
+    public QueueDescription explain(String queue, byte[] key) {
+        return describe(queue, CommandQueueRequest.Kind.KIND_EXPLAIN, Objects.requireNonNull(key, "key"));
+    }
+
+    private QueueDescription describe(String queue, CommandQueueRequest.Kind kind, byte[] key) {
+        DescribeQueueResponse found = find(queue);
+        CommandQueueRequest.Builder command = withKey(commandOf(queue, found, kind), key);
+        return QueueReplies.description(
+                queue, found, command(command, found.getTopicsList(), Math.min(timeoutMs, DESCRIBE_MS_MAX)));
+    }
+
+    /** Ends the pauses of all records that wait for a retry, and returns their number. Delays stay. */
+    public long retry(String queue) {
+        return endPauses(queue, null);
+    }
+
+    /** The same for one key. */
+    public long retry(String queue, byte[] key) {
+        return endPauses(queue, Objects.requireNonNull(key, "key"));
+    }
+
+    private long endPauses(String queue, byte[] key) {
+        DescribeQueueResponse found = find(queue);
+        CommandQueueRequest.Builder command =
+                withKey(commandOf(queue, found, CommandQueueRequest.Kind.KIND_RETRY), key);
+        return QueueReplies.changedCount(
+                command(command, found.getTopicsList(), timeoutMs).values());
+    }
+
+    private static CommandQueueRequest.Builder commandOf(
+            String queue, DescribeQueueResponse found, CommandQueueRequest.Kind kind) {
+        return CommandQueueRequest.newBuilder()
+                .setQueue(queue)
+                .setKind(kind)
+                .setMetadataIndex(found.getMetadataIndex());
+    }
+
+    private static CommandQueueRequest.Builder withKey(CommandQueueRequest.Builder command, byte[] key) {
+        return key == null ? command : command.setKey(ByteString.copyFrom(key));
+    }
+
+    private Map<TopicPartition, QueuePartitionReport> command(
+            CommandQueueRequest.Builder command, Collection<String> topics, long withinMs) {
+        return calls.command(command.build(), QueueCalls.partitions(calls.view(), topics), withinMs);
+    }
+
+    /**
+     * Offers the records of the queue's dead letters again, to this queue alone and with no attempt counted. Each dead
+     * letter is redriven once: the consumer group {@code QUEUE.redrive} keeps the position in the dead-letter topic.
+     */
+    public Redriven redrive(String queue) {
+        DescribeQueueResponse found = find(queue);
+        String topic = found.getSettingsOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "");
+        if (topic.isEmpty()) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
+        }
+        Set<TopicPartition> partitions = Set.copyOf(QueueCalls.partitions(calls.view(), found.getTopicsList()));
+        List<Redriven> parts = new ArrayList<>();
+        try (Consumer consumer = consumers.apply(queue + ".redrive")) {
+            DeadLetterReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
+                long offered = partitions.contains(source) ? redrive(queue, found, source, offsets) : 0;
+                parts.add(new Redriven(offsets.size(), offered));
+            });
+        }
+        return new Redriven(
+                parts.stream().mapToLong(Redriven::deadLetters).sum(),
+                parts.stream().mapToLong(Redriven::offered).sum());
+    }
+
+    private long redrive(String queue, DescribeQueueResponse found, TopicPartition source, List<Long> offsets) {
+        long offered = 0;
+        for (int from = 0; from < offsets.size(); from += REDRIVEN_MAX) {
+            CommandQueueRequest command = commandOf(queue, found, CommandQueueRequest.Kind.KIND_REDRIVE)
+                    .addAllOffsets(offsets.subList(from, Math.min(offsets.size(), from + REDRIVEN_MAX)))
+                    .build();
+            offered += QueueReplies.changedCount(
+                    calls.command(command, List.of(source), timeoutMs).values());
+        }
+        return offered;
+    }
+
+    /**
+     * Works out the offsets for {@link #reset}, without changing anything. A shift counts from a partition's first
+     * unfinished record.
+     *
+     * @param topics empty for all that the queue has
+     */
+    public Map<TopicPartition, Long> planReset(String queue, OffsetTarget target, Collection<String> topics) {
+        DescribeQueueResponse found = find(queue);
+        checkExist(topics);
+        topics.forEach(calls::topic);
+        Collection<String> meant = topics.isEmpty() ? found.getTopicsList() : topics;
+        List<TopicPartition> partitions = QueueCalls.partitions(calls.view(), meant);
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        if (target.kind() == OffsetTarget.Kind.SHIFT) {
+            Map<TopicPartition, QueuePartitionReport> reports =
+                    command(commandOf(queue, found, CommandQueueRequest.Kind.KIND_DESCRIBE), meant, timeoutMs);
+            QueueReplies.changedCount(reports.values());
+            reports.forEach((partition, report) -> starts.put(partition, report.getStartOffset()));
+            starts.values().removeIf(offset -> offset < 0);
+        }
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        admin.groups()
+                .planFrom(starts, target, partitions)
+                .forEach(move -> offsets.put(move.topicPartition(), move.after()));
+        return offsets;
+    }
+
+    /**
+     * Makes partitions continue at these offsets, and drops their attempts, pauses and counts. Throws with
+     * GROUP_NOT_EMPTY while the queue has workers.
+     */
+    public void reset(String queue, Map<TopicPartition, Long> offsets) {
+        ClusterView view = calls.view();
+        ResetQueueRequest.Builder request = ResetQueueRequest.newBuilder().setQueue(queue);
+        offsets.forEach((partition, offset) -> request.addPositionsBuilder()
+                .setPartition(QueueCalls.id(view, partition))
+                .setOffset(offset));
+        calls.coordinator(
+                queue,
+                new Calls.Question<>(
+                        QueueServiceGrpc.getResetQueueMethod(),
+                        request.build(),
+                        answer -> QueueReplies.firstFailure(answer.getReportsList())));
+    }
+
+    /** Deletes a queue's state and settings, but no topic. Throws with GROUP_NOT_EMPTY while it has workers. */
+    public void delete(String queue) {
+        calls.coordinator(
+                queue,
+                QueueServiceGrpc.getDeleteQueueMethod(),
+                DeleteQueueRequest.newBuilder().setQueue(queue).build());
+    }
+
+    /** Settles a record by its {@link Delivery#receipt}. Throws with LEASE_LOST if the lease has ended. */
+    public void settle(String queue, String receipt, DeliveryOutcome outcome) {
+        LeaseReceipt lease = LeaseReceipt.parse(receipt);
+        outcome.checkPause(lease.retentionMs());
+        calls.settle(queue, lease, outcome.verdict);
+    }
+}

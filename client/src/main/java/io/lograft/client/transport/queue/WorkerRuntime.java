@@ -1,0 +1,396 @@
+package io.lograft.client.transport.queue;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.Failure;
+import io.lograft.client.core.queue.WorkerCore;
+import io.lograft.client.core.queue.WorkerEffect;
+import io.lograft.client.core.queue.WorkerVerdict;
+import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.Session;
+import io.lograft.client.transport.WireFailures;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.LeaseRecordsResponse;
+import io.lograft.proto.v1.LeasedRecords;
+import io.lograft.proto.v1.PartitionSettled;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link WorkerCore}. The application's threads take and settle records under this object's lock. The client's
+ * loop brings the leaders' news under the same lock, and carries out the effects outside it.
+ */
+public final class WorkerRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerRuntime.class);
+
+    /** How long a call that is out of time still waits for leaders that were asked. */
+    private static final long ANSWER_MS_MAX = 1_000;
+
+    private static final long WARN_EVERY_MS = 30_000;
+
+    private final Session session;
+    private final WorkerSettings settings;
+    private final Function<Failure, RuntimeException> exceptions;
+    private final WorkerHeartbeats heartbeats;
+
+    // Owned by: client loop.
+    private final LeaseStreams streams;
+    private final Consumer<ClusterView> viewListener = this::viewChanged;
+    private final Map<TopicId, String> topicNames = new HashMap<>();
+    private Map<PartitionId, ClusterView.Partition> leaders = Map.of();
+    private long timerMs = Long.MAX_VALUE;
+    private long warnMs = Long.MAX_VALUE;
+
+    // Guarded by this.
+    private final WorkerCore<LeasedRecord> core;
+    private boolean isPollQueued;
+    private boolean isStopping;
+    private boolean isWoken;
+    private int lateTakers;
+    private Failure failure;
+
+    /** {@code exceptions} makes what the application sees of a failure. */
+    public WorkerRuntime(Session session, WorkerSettings settings, Function<Failure, RuntimeException> exceptions) {
+        this.session = session;
+        this.settings = settings;
+        this.exceptions = exceptions;
+        this.core = new WorkerCore<>(settings.recordsMax());
+        this.heartbeats = new WorkerHeartbeats(session, settings);
+        this.streams = new LeaseStreams(session, settings, this::received, this::ended);
+    }
+
+    // ---- the application's threads
+
+    /** Joins the queue, and begins to follow the leaders of its topics. */
+    public void start(long timeoutMs) {
+        Failure refusal =
+                settings.keepsLeases() ? null : heartbeats.beat(timeoutMs).join();
+        if (refusal != null) {
+            heartbeats.leave();
+            throw exceptions.apply(refusal);
+        }
+        onLoop(() -> {
+            session.metadata().onChange(viewListener);
+            viewChanged(session.metadata().view());
+        });
+    }
+
+    private void onLoop(Runnable task) {
+        CompletableFuture<Void> done = session.loop().orAtEnd(new CompletableFuture<>(), null);
+        session.loop().execute(() -> {
+            try {
+                task.run();
+            } finally {
+                done.complete(null);
+            }
+        });
+        done.join();
+    }
+
+    public synchronized void renewByItself() {
+        core.renewByItself();
+    }
+
+    /** Begins up to this many records. Empty after the time, after {@link #wake}, or once the worker stops. */
+    public synchronized List<LeasedRecord> take(int recordsMax, long waitMs) throws InterruptedException {
+        long nowMs = ClientLoop.nowMs();
+        long deadlineMs = nowMs + waitMs;
+        List<LeasedRecord> records = new ArrayList<>(Math.min(recordsMax, 16));
+        while (true) {
+            while (records.size() < recordsMax && core.hasReady()) {
+                LeasedRecord next = core.next(nowMs);
+                if (next != null) {
+                    records.add(next);
+                }
+            }
+            if (records.isEmpty() && failure != null) {
+                throw exceptions.apply(failure);
+            }
+            boolean isLate = nowMs >= deadlineMs;
+            long endMs = isLate && core.isAsking(nowMs) ? deadlineMs + ANSWER_MS_MAX : deadlineMs;
+            if (!records.isEmpty() || isStopping || isWoken || nowMs >= endMs) {
+                isWoken = false;
+                changed(nowMs);
+                return records;
+            }
+            awaitRecords(recordsMax, isLate ? 1 : 0, endMs - nowMs);
+            nowMs = ClientLoop.nowMs();
+        }
+    }
+
+    @SuppressWarnings("WaitNotInLoop") // The caller loops.
+    private synchronized void awaitRecords(int wanted, int late, long waitMs) throws InterruptedException {
+        core.want(wanted);
+        lateTakers += late;
+        try {
+            changed(ClientLoop.nowMs());
+            wait(waitMs);
+        } finally {
+            core.want(-wanted);
+            lateTakers -= late;
+        }
+    }
+
+    /** Ends a {@link #take} that waits, or else the next one. */
+    public synchronized void wake() {
+        isWoken = true;
+        notifyAll();
+    }
+
+    /** False if the record was settled before, or is lost. */
+    public synchronized boolean settle(LeasedRecord record, WorkerVerdict verdict) {
+        long nowMs = ClientLoop.nowMs();
+        boolean isTaken = core.settle(record, verdict, nowMs);
+        changed(nowMs);
+        return isTaken;
+    }
+
+    /** Completes when the lease is renewed, or as the record's settlement does if that comes first. */
+    public synchronized CompletableFuture<Void> renew(LeasedRecord record) {
+        if (!settle(record, WorkerVerdict.RENEW)) {
+            return record.ended;
+        }
+        if (record.renewed == null) {
+            record.renewed = new CompletableFuture<>();
+        }
+        return record.renewed;
+    }
+
+    /** Each thread that gets a record wakes the next, so that a few records do not wake all. */
+    private synchronized void changed(long nowMs) {
+        if (isStopping || lateTakers > 0) {
+            notifyAll();
+        } else if (core.hasReady()) {
+            notify();
+        }
+        if (!isPollQueued && core.needsPoll(nowMs)) {
+            isPollQueued = true;
+            session.loop().execute(this::poll);
+        }
+    }
+
+    /** Takes no more records, and gives back those that have not begun. */
+    public synchronized void stop() {
+        isStopping = true;
+        core.stop(ClientLoop.nowMs());
+        changed(ClientLoop.nowMs());
+    }
+
+    public synchronized boolean isStopping() {
+        return isStopping;
+    }
+
+    /** Waits up to this long for confirmations, and then ends the sessions, which releases the unsettled records. */
+    public void close(long timeoutMs) {
+        stop();
+        awaitConfirmations(timeoutMs);
+        onLoop(() -> {
+            session.metadata().forget(viewListener);
+            synchronized (this) {
+                core.abandon(new Failure(ErrorCode.LEASE_LOST, "the worker was closed"), ClientLoop.nowMs());
+            }
+            streams.close();
+            poll();
+        });
+        if (!settings.keepsLeases()) {
+            heartbeats
+                    .leave()
+                    .completeOnTimeout(null, Math.max(timeoutMs, ANSWER_MS_MAX), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    /** Records that are on their way would be charged an attempt if the session ended now. */
+    private synchronized void awaitConfirmations(long timeoutMs) {
+        long startMs = ClientLoop.nowMs();
+        try {
+            for (long nowMs = startMs; ; nowMs = ClientLoop.nowMs()) {
+                long patienceMs = core.isAsking(nowMs) ? Math.min(timeoutMs, ANSWER_MS_MAX) : 0;
+                long leftMs = startMs + (core.isConfirmed() ? patienceMs : timeoutMs) - nowMs;
+                if (leftMs <= 0) {
+                    return;
+                }
+                wait(leftMs);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    // ---- the client's loop
+
+    private void viewChanged(ClusterView view) {
+        Map<PartitionId, ClusterView.Partition> now = new HashMap<>();
+        for (String name : settings.topics()) {
+            view.topic(name).ifPresent(topic -> {
+                topicNames.put(topic.id(), name);
+                for (int number = 0; number < topic.partitions().size(); number++) {
+                    // A change of the ISR alone does not touch leases.
+                    ClusterView.Partition led = topic.partitions().get(number);
+                    now.put(
+                            new PartitionId(topic.id(), number),
+                            new ClusterView.Partition(led.leader(), led.leaderEpoch()));
+                }
+            });
+        }
+        if (!now.equals(leaders)) {
+            leaders = now;
+            streams.assign(now);
+            synchronized (this) {
+                core.assign(now, ClientLoop.nowMs());
+            }
+            poll();
+        }
+    }
+
+    private void received(int leader, LeaseRecordsResponse response) {
+        List<LeasedRecord> records = new ArrayList<>();
+        List<LeasedRecord> unusable = new ArrayList<>();
+        boolean hasFailed = false;
+        for (LeasedRecords part : response.getTaken().getPartitionsList()) {
+            PartitionId id = QueueWire.partition(part.getPartition());
+            TopicPartition partition = new TopicPartition(topicNames.get(id.topic()), id.partition());
+            Failure problem = part.hasFailure()
+                    ? WireFailures.read(part.getFailure())
+                    : new LeasedBatches(part, partition, settings.memory()).decode(records, unusable);
+            if (problem != null) {
+                hasFailed = true;
+                note(problem);
+            }
+        }
+        warnMs = response.hasTaken() && !hasFailed ? Long.MAX_VALUE : warnMs;
+        long nowMs = ClientLoop.nowMs();
+        synchronized (this) {
+            for (LeaseRecordsResponse.Lost lost : response.getLostList()) {
+                core.expired(
+                        leader, QueueWire.partition(lost.getPartition()), QueueWire.runs(lost.getOffsetsList()), nowMs);
+            }
+            for (PartitionSettled settled : response.getSettledList()) {
+                Failure why = settled.hasFailure() ? WireFailures.read(settled.getFailure()) : null;
+                core.settled(settled.getNumber(), why, QueueWire.runs(settled.getLostList()), nowMs);
+            }
+            if (response.hasTaken()) {
+                core.taken(leader, records, unusable, hasFailed, nowMs);
+            }
+            if (response.getHasWork()) {
+                core.hasWork(leader);
+            }
+        }
+        poll();
+    }
+
+    private void ended(int leader, Failure why) {
+        note(why);
+        synchronized (this) {
+            if (why.code().isRetriable()) {
+                core.disconnected(leader, ClientLoop.nowMs());
+            } else {
+                // No new session would be accepted, so nothing can be settled.
+                core.abandon(failure, ClientLoop.nowMs());
+            }
+        }
+        if (!why.code().isRetriable()) {
+            session.metadata().forget(viewListener);
+            streams.close();
+        }
+        poll();
+    }
+
+    /** A failure that may pass is logged once it has lasted. Any other stops the worker. */
+    private void note(Failure problem) {
+        long nowMs = ClientLoop.nowMs();
+        if (!problem.code().isRetriable()) {
+            Failure named = problem;
+            for (Map.Entry<TopicId, String> topic : topicNames.entrySet()) {
+                named = named.naming(topic.getKey(), topic.getValue());
+            }
+            synchronized (this) {
+                failure = failure == null ? named : failure;
+                stop();
+            }
+            return;
+        }
+        if (problem.code() != ErrorCode.BUSY) {
+            session.metadata().suspect();
+        }
+        if (nowMs >= warnMs) {
+            LOG.warn("queue {} gives no records: {}", settings.queue(), problem);
+        }
+        warnMs = nowMs >= warnMs ? nowMs + WARN_EVERY_MS : Math.min(warnMs, nowMs + WARN_EVERY_MS);
+    }
+
+    private void poll() {
+        long nowMs = ClientLoop.nowMs();
+        List<WorkerEffect<LeasedRecord>> effects;
+        long nextMs;
+        synchronized (this) {
+            isPollQueued = false;
+            effects = core.poll(nowMs);
+            nextMs = core.nextPollMs(nowMs);
+            changed(nowMs);
+        }
+        for (WorkerEffect<LeasedRecord> effect : effects) {
+            if (effect instanceof WorkerEffect.Ended<LeasedRecord> ended) {
+                end(ended.record(), ended.failure());
+            } else if (effect instanceof WorkerEffect.Renewed<LeasedRecord> renewed) {
+                completeRenewal(renewed.record(), null);
+            } else if (effect instanceof WorkerEffect.Settle<LeasedRecord> settle) {
+                streams.next(settle.leader()).addSettlements(QueueWire.message(settle));
+            } else if (effect instanceof WorkerEffect.Grant<LeasedRecord> grant) {
+                streams.next(grant.leader()).setCredit(grant.records());
+            }
+        }
+        streams.flush();
+        if (nextMs < timerMs) {
+            timerMs = nextMs;
+            session.loop().schedule(() -> timeHasCome(nextMs), Math.max(1, nextMs - nowMs));
+        }
+    }
+
+    private void timeHasCome(long dueMs) {
+        if (dueMs == timerMs) {
+            timerMs = Long.MAX_VALUE;
+            poll();
+        }
+    }
+
+    private void end(LeasedRecord record, Failure why) {
+        if (--record.source.unendedCount == 0) {
+            settings.memory().release().accept(record.source.takenBytes);
+        }
+        complete(record.ended, why);
+        // The field is not set after the record is settled or lost, and the lock was taken since.
+        if (record.renewed != null) {
+            completeRenewal(record, why);
+        }
+    }
+
+    private void completeRenewal(LeasedRecord record, Failure why) {
+        CompletableFuture<Void> waiting;
+        synchronized (this) {
+            waiting = record.renewed;
+            record.renewed = null;
+        }
+        if (waiting != null) {
+            complete(waiting, why);
+        }
+    }
+
+    private void complete(CompletableFuture<Void> future, Failure why) {
+        if (why == null) {
+            future.complete(null);
+        } else {
+            future.completeExceptionally(exceptions.apply(why));
+        }
+    }
+}
