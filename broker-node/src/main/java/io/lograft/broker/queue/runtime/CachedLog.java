@@ -59,8 +59,11 @@ final class CachedLog implements QueueLog {
     private final Runnable wake;
     private final NavigableMap<Long, Entry> byLastOffset = new TreeMap<>();
 
-    /** The one that was used longest ago first. */
-    private final LinkedHashMap<Long, Entry> byUse = new LinkedHashMap<>();
+    /**
+     * The one that was read first goes first, however often it is used. The batches of a read share one buffer, so a batch
+     * that stayed for its retries would keep far more memory than is counted for it.
+     */
+    private final LinkedHashMap<Long, Entry> byAge = new LinkedHashMap<>();
 
     private Isolation isolation = Isolation.UNCOMMITTED;
     private long cachedBytes;
@@ -119,7 +122,6 @@ final class CachedLog implements QueueLog {
         if (found == null || found.getValue().from() > offset) {
             return Optional.empty();
         }
-        byUse.putLast(found.getKey(), found.getValue());
         return Optional.of(found.getValue().batch());
     }
 
@@ -178,7 +180,7 @@ final class CachedLog implements QueueLog {
                         Math.min(from, batch.baseOffset()),
                         batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
                 Entry replaced = byLastOffset.put(entry.lastOffset(), entry);
-                byUse.putLast(entry.lastOffset(), entry);
+                byAge.putLast(entry.lastOffset(), entry);
                 count(entry.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes()));
                 from = batch.nextOffset();
             }
@@ -187,7 +189,7 @@ final class CachedLog implements QueueLog {
 
     private void evictTo(long bytes) {
         while (cachedBytes > bytes) {
-            Entry oldest = byUse.pollFirstEntry().getValue();
+            Entry oldest = byAge.pollFirstEntry().getValue();
             byLastOffset.remove(oldest.lastOffset());
             count(-oldest.sizeBytes());
         }
