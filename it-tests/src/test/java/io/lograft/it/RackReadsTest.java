@@ -80,7 +80,7 @@ class RackReadsTest {
         String released = Release.of("0.2.0").classPath();
         brokers.ids().forEach(id -> brokers.use(id, released));
         start();
-        List<Integer> upgraded = List.of(1, HOME);
+        List<Integer> upgraded = List.of(HOME, 2);
         brokers.kill(upgraded);
         upgraded.forEach(id -> brokers.use(id, ClusterProcesses.todaysClassPath()));
         brokers.restart(upgraded);
