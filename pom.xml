@@ -42,9 +42,12 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The SDK is compiled against Spring Boot 3.0's: later ones add overloads, which an application's may lack. -->
     <micrometer.oldest.version>1.10.13</micrometer.oldest.version>
-    <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
     <avro.version>1.12.2</avro.version>
+    <!-- Avro's. Testcontainers and Kafka bring older parts, with which this databind does not load. -->
+    <jackson.version>2.22.1</jackson.version>
+    <jackson.annotations.version>2.22</jackson.annotations.version>
     <wire.version>7.2.2</wire.version>
+    <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
     <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
@@ -121,6 +124,9 @@
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson.annotations.version}</version></dependency>
       <!-- Of Avro and Wire only the parsers of schemas are used: no container files, and no code generators. -->
       <dependency>
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version>
