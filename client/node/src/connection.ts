@@ -17,8 +17,10 @@ const protos = loadSync("lograft/v1/log_service.proto", {
 });
 export const logService = protos["lograft.v1.LogService"] as unknown as LogServiceDefinition;
 
+const { version } = require("../package.json") as { version: string };
+
 const OPTIONS = {
-  "grpc.primary_user_agent": "lograft-node",
+  "grpc.primary_user_agent": `lograft-node/${version}`,
   // Pings notice a broker whose machine is gone.
   "grpc.keepalive_time_ms": 5_000,
   "grpc.keepalive_timeout_ms": 10_000,

@@ -1,5 +1,6 @@
 """Reaches one broker after another. It knows no particular call, so that each kind of stream can use it."""
 
+import importlib.metadata
 import logging
 import random
 import threading
@@ -15,8 +16,16 @@ from ._security import Security, authorization
 LOG = logging.getLogger("lograft")
 Response = TypeVar("Response", bound=Message)
 
+
+def _user_agent() -> str:
+    try:
+        return f"lograft-python/{importlib.metadata.version('lograft')}"
+    except importlib.metadata.PackageNotFoundError:  # The sources were copied, not installed.
+        return "lograft-python"
+
+
 _OPTIONS = [
-    ("grpc.primary_user_agent", "lograft-python"),
+    ("grpc.primary_user_agent", _user_agent()),
     # Pings notice a broker whose machine is gone.
     ("grpc.keepalive_time_ms", 5_000),
     ("grpc.keepalive_timeout_ms", 10_000),
