@@ -61,6 +61,12 @@ class PackagesTest {
     }
 
     @Test
+    void passTheirUnitTests() throws Exception {
+        assertThat(output("client/python/test")).endsWith("OK");
+        assertThat(output("client/node/test")).contains("# fail 0");
+    }
+
+    @Test
     void writeAndReadThroughTheKillOfTheirBroker() throws Exception {
         String interpreter = output("examples/python-with", "grpc", "google.protobuf", "pip");
         Path pythonFolder = Files.createDirectory(root.resolve("python"));
@@ -82,6 +88,7 @@ class PackagesTest {
         start(nodeFolder, "node", "through-a-kill.mjs");
         python.await("stalled");
         operator.sees("group explain python-steps", "is out of credit");
+        operator.sees("client list", "lograft-python \\d");
         python.tell("explained");
         programs.forEach(program -> program.await("ready"));
         // The packages use the first broker of the list while it answers.

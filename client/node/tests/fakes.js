@@ -1,0 +1,26 @@
+// Brokers that follow a script, in place of gRPC.
+
+const { EventEmitter } = require("node:events");
+const { status } = require("@grpc/grpc-js");
+const { QueuedStream } = require("../dist/stream");
+
+/** Has one script for each link that is opened. A script gets each request, and the means to answer or to die. */
+exports.scriptedConnection = (...scripts) => {
+  const links = scripts.map((script) => {
+    const call = new EventEmitter();
+    const requests = [];
+    const broker = {
+      answer: (response) => call.emit("data", response),
+      die: () => call.emit("error", { code: status.UNAVAILABLE, details: "the broker is gone" }),
+    };
+    call.write = (request) => {
+      requests.push(request);
+      setImmediate(script, request, broker);
+    };
+    call.end = () => setImmediate(() => call.emit("end") && call.emit("status", { code: status.OK }));
+    return { requests, address: "broker:7400", stream: () => new QueuedStream(call, "broker:7400"), close() {} };
+  });
+  const unopened = [...links];
+  const avoided = [];
+  return { links, avoided, open: () => unopened.shift(), avoid: (link) => avoided.push(link), warn() {} };
+};

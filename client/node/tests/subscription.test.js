@@ -1,0 +1,87 @@
+const assert = require("node:assert/strict");
+const { test } = require("node:test");
+const { Reading } = require("../dist/reading");
+const { Subscription } = require("../dist/subscription");
+const { scriptedConnection } = require("./fakes");
+
+const PARTITION = { topic: "orders", partition: 0 };
+const at = (offset) => ({ ...PARTITION, offset });
+const commit = (offset) => ({ commit: { positions: [at(offset)] } });
+const response = (fields) => ({ records: [], assigned: [], revoked: [], committed: [], lost: [], ...fields });
+const records = (offsets, partition = 0) =>
+  response({ records: offsets.map((offset) => ({ ...at(offset), partition, headers: [] })), creditUsed: 77 });
+const sends = (answer) => (request, broker) => request.start && broker.answer(answer);
+
+function inGroup() {
+  const sent = [];
+  const reading = new Reading((request) => sent.push(request), true, () => {});
+  return { sent, reading };
+}
+
+test("credit goes back once all records of a response are handled", () => {
+  const { sent, reading } = inGroup();
+  reading.onResponse(records([0, 1]));
+  reading.take(1);
+  reading.take(1);
+  assert.deepEqual(sent, []);
+
+  assert.deepEqual(reading.take(1), []);
+  assert.deepEqual(sent, [{ creditBytes: 77 }]);
+});
+
+test("a revoked partition is committed and released, and its credit goes back", () => {
+  const { sent, reading } = inGroup();
+  reading.onResponse(records([0, 1]));
+  reading.onResponse(records([5], 1));
+  reading.take(1);
+  reading.advance(at(1));
+
+  reading.onResponse(response({ revoked: [PARTITION] }));
+
+  assert.equal(reading.take(9)[0].offset, 5);
+  assert.deepEqual(sent, [commit(1), { release: { partitions: [PARTITION] } }, { creditBytes: 77 }]);
+});
+
+test("a lost partition is not committed", () => {
+  const { sent, reading } = inGroup();
+  reading.advance(at(1));
+  reading.onResponse(response({ lost: [PARTITION] }));
+  reading.commit();
+
+  assert.deepEqual(sent, []);
+});
+
+test("a commit that may succeed later is sent again", () => {
+  const { sent, reading } = inGroup();
+  reading.advance(at(1));
+  reading.commit();
+  reading.onCommitted([{ ...at(1), failure: { code: "ERROR_CODE_NOT_COORDINATOR", message: "" } }]);
+  reading.commit();
+
+  assert.deepEqual(sent, [commit(1), commit(1)]);
+});
+
+test("the record at which the loop is left is not committed", async () => {
+  const connection = scriptedConnection(sends(records([0, 1, 2])));
+
+  for await (const { offset } of new Subscription(connection, ["orders"], { group: "billing" }, () => {})) {
+    if (offset === 2) break;
+  }
+
+  assert.deepEqual(connection.links[0].requests.filter((request) => request.commit).at(-1), commit(2));
+});
+
+test("without a group, the next stream begins after the last handled record", async () => {
+  const diesAtTheCredit = (request, broker) => (request.start ? broker.answer(records([0, 1])) : broker.die());
+  const connection = scriptedConnection(diesAtTheCredit, sends(records([2])));
+  const alone = new Subscription(connection, ["orders"], {}, () => {});
+
+  const offsets = [];
+  for await (const { offset } of alone) {
+    offsets.push(offset);
+    if (offset === 2) alone.stop();
+  }
+
+  assert.deepEqual(offsets, [0, 1, 2]);
+  assert.deepEqual(connection.links[1].requests[0].start.positions, [at(2)]);
+});

@@ -1,0 +1,103 @@
+import unittest
+
+from fakes import ScriptedConnection, death
+from lograft._reading import Reading
+from lograft._subscription import Subscription
+from lograft.v1 import common_pb2 as common
+from lograft.v1 import log_service_pb2 as log
+
+PARTITION = {"topic": "orders", "partition": 0}
+
+
+def records(*offsets, partition=0, credit=100):
+    return log.SubscribeResponse(
+        records=[log.LogRecord(topic="orders", partition=partition, offset=each) for each in offsets], credit_used=credit
+    )
+
+
+def commit(offset):
+    return log.SubscribeRequest(commit={"positions": [{**PARTITION, "offset": offset}]})
+
+
+class ReadingTest(unittest.TestCase):
+    def setUp(self):
+        self.sent = []
+        self.reading = Reading(self.sent.append, has_group=True)
+
+    def test_credit_goes_back_once_all_records_of_a_response_are_handled(self):
+        self.reading.on_response(records(0, 1, credit=77))
+        self.reading.take(1)
+        self.reading.take(1)
+        self.assertEqual(self.sent, [])
+
+        self.assertEqual(self.reading.take(1), [])
+        self.assertEqual(self.sent, [log.SubscribeRequest(credit_bytes=77)])
+
+    def test_a_revoked_partition_is_committed_and_released_and_its_credit_goes_back(self):
+        self.reading.on_response(records(0, 1, credit=77))
+        self.reading.on_response(records(5, partition=1))
+        self.reading.take(1)
+        self.reading.advance(("orders", 0), 1)
+
+        self.reading.on_response(log.SubscribeResponse(revoked=[PARTITION]))
+
+        self.assertEqual([each.offset for each in self.reading.take(9)], [5])
+        release = log.SubscribeRequest(release={"partitions": [PARTITION]})
+        self.assertEqual(self.sent, [commit(1), release, log.SubscribeRequest(credit_bytes=77)])
+
+    def test_a_lost_partition_is_not_committed(self):
+        self.reading.advance(("orders", 0), 1)
+        self.reading.on_response(log.SubscribeResponse(lost=[PARTITION]))
+        self.reading.commit()
+
+        self.assertEqual(self.sent, [])
+
+    def test_a_commit_that_may_succeed_later_is_sent_again(self):
+        self.reading.advance(("orders", 0), 1)
+        self.reading.commit()
+        failure = common.Failure(code="ERROR_CODE_NOT_COORDINATOR")
+        self.reading.on_response(log.SubscribeResponse(committed=[{**PARTITION, "offset": 1, "failure": failure}]))
+        self.reading.commit()
+
+        self.assertEqual(self.sent, [commit(1), commit(1)])
+
+
+def sends(response):
+    def script(requests):
+        next(requests)
+        yield response
+        list(requests)
+
+    return script
+
+
+class SubscriptionTest(unittest.TestCase):
+    def test_the_record_at_which_the_loop_is_left_is_not_committed(self):
+        connection = ScriptedConnection(sends(records(0, 1, 2)))
+        with_group = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"], group="billing"))
+
+        for record in with_group:
+            if record.offset == 2:
+                break
+        with_group.close()
+
+        self.assertEqual([each for each in connection.links[0].requests if each.HasField("commit")][-1], commit(2))
+
+    def test_without_a_group_the_next_stream_begins_after_the_last_handled_record(self):
+        def dies_at_the_credit(requests):
+            next(requests)
+            yield records(0, 1)
+            next(requests)
+            raise death()
+
+        connection = ScriptedConnection(dies_at_the_credit, sends(records(2)))
+        alone = Subscription(connection, log.SubscribeRequest.Start(topics=["orders"]))
+
+        offsets = []
+        for record in alone:
+            offsets.append(record.offset)
+            if record.offset == 2:
+                alone.stop()
+
+        self.assertEqual(offsets, [0, 1, 2])
+        self.assertEqual(list(connection.links[1].requests[0].start.positions), list(commit(2).commit.positions))
