@@ -10,6 +10,9 @@ import io.lograft.broker.access.TestAccess;
 import io.lograft.proto.v1.AbortTransactionRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.DiagnoseBrokerRequest;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.ListClientsRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
@@ -64,6 +67,39 @@ class RpcRulesTest {
 
         assertThat(access.audited).singleElement().asString().contains("admin", "transactional_id: billing-1");
         assertThatThrownBy(() -> abortAs.accept("alice")).hasMessageContaining("may not alter");
+    }
+
+    @Test
+    void listingClientsNeedsTheRightToDescribeTheCluster() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put(
+                AccessRule.allow("operator", Operation.DESCRIBE, "cluster"),
+                AccessRule.allow("shop", Operation.READ, "topic:*"));
+        Consumer<String> listAs = user -> RpcRules.of(DiagnosticsServiceGrpc.getListClientsMethod())
+                .judge(new Judging<>(access.caller(user, ""), answer -> {}), ListClientsRequest.getDefaultInstance());
+
+        listAs.accept("operator");
+
+        assertThatThrownBy(() -> listAs.accept("shop")).hasMessageContaining("may not describe");
+    }
+
+    @Test
+    void aBrokersReportNeedsTheRightsToDescribeTheClusterAndItsSettings() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put(
+                AccessRule.allow("operator", Operation.DESCRIBE, "cluster"),
+                AccessRule.allow("operator", Operation.DESCRIBE_CONFIGS, "cluster"),
+                AccessRule.allow("watcher", Operation.DESCRIBE, "cluster"),
+                AccessRule.allow("auditor", Operation.DESCRIBE_CONFIGS, "cluster"));
+        Consumer<String> askAs = user -> RpcRules.of(DiagnosticsServiceGrpc.getDiagnoseBrokerMethod())
+                .judge(
+                        new Judging<>(access.caller(user, ""), answer -> {}),
+                        DiagnoseBrokerRequest.getDefaultInstance());
+
+        askAs.accept("operator");
+
+        assertThatThrownBy(() -> askAs.accept("watcher")).hasMessageContaining("may not describe-configs");
+        assertThatThrownBy(() -> askAs.accept("auditor")).hasMessageContaining("may not describe ");
     }
 
     @Test
