@@ -595,7 +595,8 @@ final class BrokerArchitectureTest {
     static final ArchRule THE_MEMBER = wiringStandsOn("member", "config");
 
     @ArchTest
-    static final ArchRule WIRING_OF_SECURITY = wiringStandsOn("security", "config", "disk", "process", "member");
+    static final ArchRule WIRING_OF_SECURITY =
+            wiringStandsOn("security", "config", "disk", "logging", "process", "member");
 
     @ArchTest
     static final ArchRule WIRING_OF_SERVICES = wiringStandsOn("services", "config", "process", "member");
@@ -644,6 +645,9 @@ final class BrokerArchitectureTest {
             .and()
             .areDeclaredInClassesThat()
             .areNotAssignableTo("javax.net.ssl.KeyManager")
+            .and()
+            .areDeclaredInClassesThat()
+            .areNotAssignableTo("ch.qos.logback.core.rolling.RollingPolicy")
             .and()
             .arePublic()
             .should()

@@ -70,7 +70,7 @@ public final class OutputRotation {
         if (!Files.isRegularFile(file) || Files.size(file) < bytesMax) {
             return;
         }
-        Path copy = sibling("tmp");
+        Path copy = sibling(file, "tmp");
         try (FileChannel output = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             // Most is copied without the lock, so that threads that log wait only for the last lines.
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
@@ -79,7 +79,7 @@ public final class OutputRotation {
                     for (long at = rest.size(); at < output.size(); ) {
                         at += output.transferTo(at, output.size() - at, rest);
                     }
-                    shift(copy);
+                    shift(file, copy, OLD_FILES);
                     output.truncate(0);
                 }
             }
@@ -88,16 +88,17 @@ public final class OutputRotation {
         }
     }
 
-    private void shift(Path newest) throws IOException {
-        for (int number = OLD_FILES; number >= 1; number--) {
-            Path younger = number == 1 ? newest : sibling(Integer.toString(number - 1));
+    /** Makes {@code newest} the file's old version 1, and numbers the others up. The oldest is replaced. */
+    public static void shift(Path file, Path newest, int oldFiles) throws IOException {
+        for (int number = oldFiles; number >= 1; number--) {
+            Path younger = number == 1 ? newest : sibling(file, Integer.toString(number - 1));
             if (Files.exists(younger)) {
-                Files.move(younger, sibling(Integer.toString(number)), StandardCopyOption.ATOMIC_MOVE);
+                Files.move(younger, sibling(file, Integer.toString(number)), StandardCopyOption.ATOMIC_MOVE);
             }
         }
     }
 
-    private Path sibling(String suffix) {
+    private static Path sibling(Path file, String suffix) {
         return file.resolveSibling(file.getFileName() + "." + suffix);
     }
 }

@@ -6,14 +6,18 @@ import ch.qos.logback.core.ContextBase;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.EchoEncoder;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.status.StatusListener;
+import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.lograft.broker.access.AuditSink;
 import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.logging.OutputRotation;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
@@ -25,7 +29,7 @@ final class AuditOutput implements AuditSink, AutoCloseable {
     /** Behind so many the broker waits for the disk; no line is dropped for that. */
     private static final int WAITING_LINES_MAX = 16_384;
 
-    private static final String FILE_SIZE = "100MB";
+    private static final long FILE_BYTES_MAX = 100L << 20;
     private static final int OLD_FILES = 9;
 
     /** It must not be rotated, and cannot be opened if it is a socket, as under systemd. */
@@ -37,7 +41,11 @@ final class AuditOutput implements AuditSink, AutoCloseable {
     private volatile Thread writer;
 
     AuditOutput(Path file) throws ConfigException {
-        output = file.equals(STANDARD_OUTPUT) ? new ConsoleAppender<>() : rolling(file);
+        this(file, FILE_BYTES_MAX);
+    }
+
+    AuditOutput(Path file, long fileBytesMax) throws ConfigException {
+        output = file.equals(STANDARD_OUTPUT) ? new ConsoleAppender<>() : rolling(file, fileBytesMax);
         output.setContext(context);
         output.setEncoder(new EchoEncoder<>());
         output.start();
@@ -73,23 +81,46 @@ final class AuditOutput implements AuditSink, AutoCloseable {
         }
     }
 
-    private OutputStreamAppender<String> rolling(Path file) {
+    private OutputStreamAppender<String> rolling(Path file, long fileBytesMax) {
         RollingFileAppender<String> files = new RollingFileAppender<>();
         files.setContext(context);
         files.setFile(file.toString());
-        FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
+        NumberedFiles names = new NumberedFiles(file);
         names.setContext(context);
         names.setParent(files);
-        names.setFileNamePattern(file + ".%i");
-        names.setMaxIndex(OLD_FILES);
         names.start();
         SizeBasedTriggeringPolicy<String> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(context);
-        size.setMaxFileSize(FileSize.valueOf(FILE_SIZE));
+        size.setMaxFileSize(new FileSize(fileBytesMax));
+        // By default the size is looked at once a minute, in which a flood could write any amount.
+        size.setCheckIncrement(new Duration(0));
         size.start();
         files.setRollingPolicy(names);
         files.setTriggeringPolicy(size);
         return files;
+    }
+
+    /** Logback's own policy reads the path as a pattern, and fails in a directory with a percent sign in its name. */
+    private static final class NumberedFiles extends RollingPolicyBase {
+        private final Path file;
+
+        NumberedFiles(Path file) {
+            this.file = file;
+        }
+
+        @Override
+        public String getActiveFileName() {
+            return file.toString();
+        }
+
+        @Override
+        public void rollover() {
+            try {
+                OutputRotation.shift(file, file, OLD_FILES);
+            } catch (IOException failed) {
+                throw new RolloverFailure("cannot rotate " + file, failed);
+            }
+        }
     }
 
     @Override

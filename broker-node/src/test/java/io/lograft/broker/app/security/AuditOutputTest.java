@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AuditOutputTest {
     @Test
@@ -19,5 +21,21 @@ class AuditOutputTest {
 
             assertThat(Files.readAllLines(file)).hasSize(1_000).endsWith("line 999");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log", "disk%201", "100% (old) {a}"})
+    void tenFilesAreKeptWhateverTheDirectoryIsCalled(String name, @TempDir Path root) throws Exception {
+        Path directory = Files.createDirectory(root.resolve(name));
+        try (AuditOutput output = new AuditOutput(directory.resolve("audit.jsonl"), 1)) {
+            for (int line = 0; line < 30; line++) {
+                output.write("line " + line);
+            }
+            output.whenWritten().join();
+        }
+
+        assertThat(directory.toFile().list()).hasSize(10);
+        assertThat(Files.readAllLines(directory.resolve("audit.jsonl"))).containsExactly("line 29");
+        assertThat(Files.readAllLines(directory.resolve("audit.jsonl.9"))).containsExactly("line 20");
     }
 }
