@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * Lets a command finish when Ctrl-C or SIGTERM ends the process: the process waits until the command has printed all
  * that it has to say. One thread, but for the one that the signal starts.
  */
-final class GracefulExit implements AutoCloseable {
+public final class GracefulExit implements AutoCloseable {
     private static final Duration LAST_WORDS = Duration.ofSeconds(3);
 
     private final CountDownLatch isOver = new CountDownLatch(1);
@@ -21,7 +21,7 @@ final class GracefulExit implements AutoCloseable {
      * @param patience how long that may take
      * @param giveUp makes the command end without waiting any longer
      */
-    void onSignal(Runnable stop, Duration patience, Runnable giveUp) {
+    public void onSignal(Runnable stop, Duration patience, Runnable giveUp) {
         hook = new Thread(
                 () -> {
                     stop.run();

@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Prints a record as Kafka's console consumer does, by the properties that its users give: {@code print.key=true},
@@ -37,6 +39,17 @@ final class ConsoleFormat {
     private final Reading key;
     private final Reading value;
     private final Reading header;
+
+    /** A record of the SDK or of Kafka's client. The key and the value are copied only if they are printed. */
+    record Shown(
+            String timestamp,
+            int partition,
+            long offset,
+            Optional<Short> deliveryCount,
+            int leaderEpoch,
+            List<RecordHeader> headers,
+            Supplier<byte[]> key,
+            Supplier<byte[]> value) {}
 
     /** How the bytes of a key or a value are decoded. */
     private enum Reading {
@@ -107,9 +120,21 @@ final class ConsoleFormat {
     }
 
     byte[] print(ConsumerRecord record) {
+        return print(new Shown(
+                (record.isLogAppendTime() ? "LogAppendTime:" : "CreateTime:") + record.timestampMs(),
+                record.partition(),
+                record.offset(),
+                Optional.empty(),
+                record.leaderEpoch(),
+                record.headers(),
+                record::key,
+                record::value));
+    }
+
+    byte[] print(Shown record) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (isAsked("print.timestamp", false)) {
-            add(out, utf8((record.isLogAppendTime() ? "LogAppendTime:" : "CreateTime:") + record.timestampMs()));
+            add(out, utf8(record.timestamp()));
         }
         if (isAsked("print.partition", false)) {
             add(out, utf8("Partition:" + record.partition()));
@@ -118,7 +143,7 @@ final class ConsoleFormat {
             add(out, utf8("Offset:" + record.offset()));
         }
         if (isAsked("print.delivery", false)) {
-            add(out, utf8("Delivery:NOT_PRESENT"));
+            add(out, utf8("Delivery:" + record.deliveryCount().map(String::valueOf).orElse("NOT_PRESENT")));
         }
         if (isAsked("print.epoch", false)) {
             add(out, utf8("Epoch:" + record.leaderEpoch()));
@@ -127,10 +152,10 @@ final class ConsoleFormat {
             add(out, headers(record.headers()));
         }
         if (isAsked("print.key", false)) {
-            add(out, text(record.key(), key));
+            add(out, text(record.key().get(), key));
         }
         if (isAsked("print.value", true)) {
-            add(out, text(record.value(), value));
+            add(out, text(record.value().get(), value));
         }
         // Without its last separator, which stands behind each field.
         int end = Math.max(0, out.size() - separator().length);

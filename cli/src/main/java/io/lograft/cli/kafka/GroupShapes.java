@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 
 /** Prints the results of our group commands as {@code kafka-consumer-groups.sh} does. Pure. */
 final class GroupShapes {
-    private static final int WIDTH_MIN = 15;
+    static final int WIDTH_MIN = 15;
+
+    /** The kind of the groups that belong to {@code kafka-share-groups.sh}. */
+    static final String SHARE = "share";
 
     private GroupShapes() {}
 
@@ -19,7 +22,8 @@ final class GroupShapes {
         List<String[]> rows = new ArrayList<>();
         for (Fields group : result.items()) {
             String state = group.text("state");
-            if (states.isEmpty() || states.contains(state.toLowerCase(Locale.ROOT))) {
+            boolean isInState = states.isEmpty() || states.contains(state.toLowerCase(Locale.ROOT));
+            if (isInState && !group.text("kind", "").equals(SHARE)) {
                 rows.add(new String[] {group.text("group"), state});
             }
         }
@@ -134,7 +138,7 @@ final class GroupShapes {
      * Columns at least so wide, and as wide as their longest cell; the last one ends with its text where its width is
      * 0.
      */
-    private static String table(List<String[]> rows, String[] heads, int... widths) {
+    static String table(List<String[]> rows, String[] heads, int... widths) {
         StringBuilder out = new StringBuilder();
         List<String[]> all = new ArrayList<>(List.<String[]>of(heads));
         all.addAll(rows);

@@ -63,6 +63,8 @@ public final class KafkaTools {
                     Map.entry("kafka-leader-election", PartitionTools::elections),
                     Map.entry("kafka-delete-records", PartitionTools::deletions),
                     Map.entry("kafka-consumer-groups", GroupTools::groups),
+                    Map.entry("kafka-share-groups", ShareGroupTool::groups),
+                    Map.entry("kafka-console-share-consumer", ShareConsumerTool::consume),
                     Map.entry("kafka-transactions", TransactionTool::transactions),
                     Map.entry("kafka-reassign-partitions", ReplicaTools::reassign),
                     Map.entry("kafka-console-producer", RecordTools::produce),
@@ -71,17 +73,19 @@ public final class KafkaTools {
                     Map.entry("kafka-consumer-perf-test", RecordTools::measureConsumer)));
 
     /** {@code kafka-run-class.sh} names a tool by its class, of whatever package it was in that release. */
-    private static final Map<String, String> CLASSES = Map.of(
-            "GetOffsetShell", "kafka-get-offsets",
-            "TopicCommand", "kafka-topics",
-            "ConfigCommand", "kafka-configs",
-            "ConsumerGroupCommand", "kafka-consumer-groups",
-            "TransactionsCommand", "kafka-transactions",
-            "ConsoleProducer", "kafka-console-producer",
-            "ConsoleConsumer", "kafka-console-consumer",
-            "ReassignPartitionsCommand", "kafka-reassign-partitions",
-            "ProducerPerformance", "kafka-producer-perf-test",
-            "ConsumerPerformance", "kafka-consumer-perf-test");
+    private static final Map<String, String> CLASSES = Map.ofEntries(
+            Map.entry("GetOffsetShell", "kafka-get-offsets"),
+            Map.entry("TopicCommand", "kafka-topics"),
+            Map.entry("ConfigCommand", "kafka-configs"),
+            Map.entry("ConsumerGroupCommand", "kafka-consumer-groups"),
+            Map.entry("TransactionsCommand", "kafka-transactions"),
+            Map.entry("ConsoleProducer", "kafka-console-producer"),
+            Map.entry("ConsoleConsumer", "kafka-console-consumer"),
+            Map.entry("ReassignPartitionsCommand", "kafka-reassign-partitions"),
+            Map.entry("ProducerPerformance", "kafka-producer-perf-test"),
+            Map.entry("ConsumerPerformance", "kafka-consumer-perf-test"),
+            Map.entry("ShareGroupCommand", "kafka-share-groups"),
+            Map.entry("ConsoleShareConsumer", "kafka-console-share-consumer"));
 
     private final Map<String, String> environment;
     private final ResultStream out;
@@ -171,7 +175,7 @@ public final class KafkaTools {
 
     private int run(Translation translation) {
         Credentials credentials;
-        try (ToolClients clients = new ToolClients(translation.line(), environment)) {
+        try (ToolClients clients = new ToolClients(translation.line(), environment, err)) {
             translation.work().run(clients, out);
             if (translation.steps().isEmpty()) {
                 return DONE;
@@ -248,11 +252,11 @@ public final class KafkaTools {
 
         @Override
         public List<String> groups(ToolLine line) {
-            return names(line, admin -> admin.groups().list().stream().map(group -> group.groupId()));
+            return names(line, admin -> admin.groups().list().stream().filter(group -> !group.kind().equals(GroupShapes.SHARE)).map(group -> group.groupId()));
         }
 
         private List<String> names(ToolLine line, Function<Admin, Stream<String>> question) {
-            try (ToolClients clients = new ToolClients(line, environment)) {
+            try (ToolClients clients = new ToolClients(line, environment, err)) {
                 return question.apply(clients.lograft().admin()).sorted().toList();
             }
         }

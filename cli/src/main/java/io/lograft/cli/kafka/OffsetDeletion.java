@@ -25,7 +25,7 @@ record OffsetDeletion(String group, List<String> topics) implements Translation.
     /** Prints the outcome for each partition, and fails with the first refusal. */
     @Override
     public void run(ToolClients clients, PrintStream out) {
-        Set<TopicPartition> partitions = partitions(clients.admin());
+        Set<TopicPartition> partitions = partitions(clients.admin(), topics);
         DeleteConsumerGroupOffsetsResult result = clients.admin().deleteConsumerGroupOffsets(group, partitions);
         int width = partitions.stream()
                 .mapToInt(partition -> partition.topic().length())
@@ -52,7 +52,8 @@ record OffsetDeletion(String group, List<String> topics) implements Translation.
         }
     }
 
-    private Set<TopicPartition> partitions(Admin admin) {
+    /** Sorted; a topic without numbers stands for all of its partitions. */
+    static Set<TopicPartition> partitions(Admin admin, List<String> topics) {
         Set<TopicPartition> partitions =
                 new TreeSet<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         for (String topic : topics) {

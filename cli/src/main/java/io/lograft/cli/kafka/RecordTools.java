@@ -161,7 +161,7 @@ final class RecordTools {
         };
     }
 
-    private static Optional<String> group(ToolLine line, ClientOptions consumer) {
+    static Optional<String> group(ToolLine line, ClientOptions consumer) {
         Optional<String> setting = consumer.take("group.id").filter(id -> !id.isEmpty());
         Optional<String> option = line.one("group");
         if (option.isPresent() && setting.isPresent() && !option.equals(setting)) {
@@ -190,7 +190,7 @@ final class RecordTools {
         return reset.equals("earliest") && !line.has("offset");
     }
 
-    private static ConsoleFormat format(ToolLine line, ToolLookups surroundings) {
+    static ConsoleFormat format(ToolLine line, ToolLookups surroundings) {
         line.one("formatter")
                 .filter(name -> !FORMATTERS.contains(name.substring(name.lastIndexOf('.') + 1)))
                 .ifPresent(name -> {

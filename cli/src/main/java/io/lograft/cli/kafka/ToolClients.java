@@ -8,6 +8,7 @@ import io.lograft.cli.security.HolderFiles;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,10 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -33,6 +37,7 @@ final class ToolClients implements AutoCloseable {
 
     private final ToolLine line;
     private final Map<String, String> environment;
+    private final PrintStream err;
     private Credentials credentials;
     private Lograft lograft;
     private Admin admin;
@@ -43,7 +48,8 @@ final class ToolClients implements AutoCloseable {
     /** A listener for Kafka's clients, and what it said about the cluster. */
     private record Answer(String address, MetadataResponse cluster) {}
 
-    ToolClients(ToolLine line, Map<String, String> environment) {
+    ToolClients(ToolLine line, Map<String, String> environment, PrintStream err) {
+        this.err = err;
         this.line = line;
         this.environment = environment;
     }
@@ -95,6 +101,19 @@ final class ToolClients implements AutoCloseable {
             admin = Admin.create(settings);
         }
         return admin;
+    }
+
+    /** Kafka's share consumer, with these settings above the user's. The caller closes it. */
+    ShareConsumer<byte[], byte[]> shareConsumer(Map<String, String> own) {
+        Map<String, Object> settings = kafkaSettings();
+        settings.put("bootstrap.servers", answer().address());
+        settings.putAll(own);
+        return new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /** The standard error, for notices that scripts must not take for output. */
+    PrintStream err() {
+        return err;
     }
 
     /** The cluster, as a Kafka client sees it. */

@@ -164,7 +164,7 @@ final class TransactionTool {
         return number(line, name, 0, Integer.MAX_VALUE).map(Long::intValue);
     }
 
-    private static Optional<Long> number(ToolLine line, String name, long min, long max) {
+    static Optional<Long> number(ToolLine line, String name, long min, long max) {
         return line.one(name).map(text -> {
             try {
                 long number = Long.parseLong(text.strip());

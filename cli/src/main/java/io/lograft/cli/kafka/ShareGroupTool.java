@@ -1,0 +1,177 @@
+package io.lograft.cli.kafka;
+
+import static io.lograft.cli.kafka.ToolClients.await;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ShareGroupDescription;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** {@code kafka-share-groups.sh}, by Kafka's admin client. */
+final class ShareGroupTool {
+    private static final ToolSyntax SYNTAX = new ToolSyntax("kafka-share-groups.sh")
+            .flags("list", "describe", "delete", "reset-offsets", "delete-offsets")
+            .flags("all-groups", "members", "offsets", "verbose", "all-topics", "dry-run", "execute", "export")
+            .flags("to-earliest", "to-latest", "to-current")
+            .optionalValues("state")
+            .values("group", "topic", "to-offset", "to-datetime", "from-file")
+            .ignored("commands end by themselves if no broker answers", "timeout");
+
+    /** The work for one group. */
+    private interface OfGroup {
+        void run(ToolClients clients, String group, PrintStream out);
+    }
+
+    private ShareGroupTool() {}
+
+    static Translation groups(List<String> arguments, ToolLookups surroundings) {
+        ToolLine line = SYNTAX.parse(arguments, surroundings);
+        return Translation.by(
+                line,
+                switch (line.action("list", "describe", "delete", "reset-offsets", "delete-offsets")) {
+                    case "list" -> list(line);
+                    case "describe" -> each(line, describe(line));
+                    case "delete" -> each(line, delete(line));
+                    case "delete-offsets" -> deleteOffsets(line);
+                    default -> each(line, reset(line, surroundings));
+                });
+    }
+
+    private static Translation.Work list(ToolLine line) {
+        line.only("list", "state", "all-groups", "verbose");
+        List<String> states = line.all("state").stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip)
+                .toList();
+        return (clients, out) -> out.print(ShareGroupShapes.listed(listed(clients.admin()), line.has("state"), states));
+    }
+
+    private static List<GroupListing> listed(Admin admin) {
+        return await(admin.listGroups(ListGroupsOptions.forShareGroups()).all()).stream()
+                .sorted(Comparator.comparing(GroupListing::groupId))
+                .toList();
+    }
+
+    /** A group that fails stops no other. The first failure ends the command, and the others are notes. */
+    private static Translation.Work each(ToolLine line, OfGroup work) {
+        boolean isOfAll = line.action("group", "all-groups").equals("all-groups");
+        return (clients, out) -> {
+            List<String> groups = isOfAll
+                    ? listed(clients.admin()).stream().map(GroupListing::groupId).toList()
+                    : line.all("group").stream().distinct().toList();
+            KafkaException first = null;
+            for (String group : groups) {
+                try {
+                    work.run(clients, group, out);
+                } catch (KafkaException failure) {
+                    if (groups.size() > 1) {
+                        clients.err().println("note: share group '" + group + "': " + failure.getMessage());
+                    }
+                    first = first == null ? failure : first;
+                }
+            }
+            if (first != null) {
+                throw first;
+            }
+        };
+    }
+
+    private static OfGroup describe(ToolLine line) {
+        line.only("describe", "group", "all-groups", "state", "members", "offsets", "verbose");
+        line.atMostOne("state", "members", "offsets");
+        if (!line.all("state").isEmpty()) {
+            throw new WrongToolUsageException("--state takes a value only with --list");
+        }
+        ShareGroupShapes shapes = new ShareGroupShapes(line.has("verbose"));
+        return (clients, group, out) -> {
+            ShareGroupDescription described = described(clients.admin(), group);
+            if (described.members().isEmpty()) {
+                clients.err().println("\nShare group '" + group + "' has no active members.");
+            }
+            if (line.has("state")) {
+                out.print(shapes.state(described));
+            } else if (line.has("members")) {
+                out.print(shapes.members(described));
+            } else {
+                out.print(shapes.offsets(group, offsets(clients.admin(), group)));
+            }
+        };
+    }
+
+    private static ShareGroupDescription described(Admin admin, String group) {
+        return await(admin.describeShareGroups(List.of(group)).describedGroups().get(group));
+    }
+
+    /** A partition on which the group has not started has the value null. */
+    static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin, String group) {
+        return await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec())).partitionsToOffsetInfo(group));
+    }
+
+    /** Kafka's request deletes a consumer group too, so the kind is checked first. */
+    private static OfGroup delete(ToolLine line) {
+        line.only("delete", "group", "all-groups", "execute");
+        return (clients, group, out) -> {
+            described(clients.admin(), group);
+            await(clients.admin().deleteShareGroups(List.of(group)).all());
+            out.println("Deletion of requested share groups ('" + group + "') was successful.");
+        };
+    }
+
+    private static Translation.Work deleteOffsets(ToolLine line) {
+        line.only("delete-offsets", "group", "topic", "execute");
+        String group = line.needed("group");
+        Set<String> topics = new TreeSet<>(line.all("topic"));
+        if (topics.isEmpty() || topics.stream().anyMatch(topic -> topic.contains(":"))) {
+            throw new WrongToolUsageException("--delete-offsets needs --topic, and takes only whole topics");
+        }
+        return (clients, out) -> {
+            var result = clients.admin().deleteShareGroupOffsets(group, topics);
+            Map<String, String> statuses = new TreeMap<>();
+            List<KafkaException> refusals = new ArrayList<>();
+            for (String topic : topics) {
+                try {
+                    await(result.topicResult(topic));
+                    statuses.put(topic, "Successful");
+                } catch (KafkaException refusal) {
+                    refusals.add(refusal);
+                    statuses.put(topic, "Error: " + refusal.getMessage());
+                }
+            }
+            out.print(ShareGroupShapes.deleted(statuses));
+            if (!refusals.isEmpty()) {
+                throw refusals.getFirst();
+            }
+        };
+    }
+
+    private static OfGroup reset(ToolLine line, ToolLookups surroundings) {
+        ShareReset reset = ShareReset.of(line, surroundings);
+        line.ignoreWith("dry-run", "execute");
+        if (!line.has("execute") && !line.has("dry-run") && !line.has("export")) {
+            line.notes().add("nothing is changed without --execute");
+        }
+        return (clients, group, out) -> {
+            Map<TopicPartition, Long> offsets = reset.offsets(clients.admin(), group);
+            if (line.has("execute") && !offsets.isEmpty()) {
+                await(clients.admin().alterShareGroupOffsets(group, offsets).all());
+            }
+            out.print(
+                    line.has("export")
+                            ? ShareGroupShapes.exported(line.all("group").size() == 1 ? "" : ResetFile.quoted(group) + ",", offsets)
+                            : ShareGroupShapes.moved(group, offsets));
+        };
+    }
+}
