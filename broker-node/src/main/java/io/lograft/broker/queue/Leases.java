@@ -30,6 +30,11 @@ final class Leases {
             this.endMs = endMs;
             this.number = number;
         }
+
+        /** How many records the lease began with. */
+        int size() {
+            return records.size();
+        }
     }
 
     Lease begin(LeaseHolder holder, int leaseMs, QueueTime time) {

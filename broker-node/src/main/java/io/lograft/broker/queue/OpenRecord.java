@@ -37,6 +37,9 @@ final class OpenRecord {
     /** Those that have failed. */
     short attempts;
 
+    /** How many records were leased together with it for its last failed attempt; 0 if unknown. Not stored. */
+    short groupSize;
+
     /** Since the Unix epoch, or 0. Must not change while the record is in the {@link Timetable}. */
     long dueMs;
 

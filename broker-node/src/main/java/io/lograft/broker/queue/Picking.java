@@ -116,8 +116,11 @@ final class Picking {
     private void take(OpenRecord record) {
         if (count == 0 && (isLastAttempt(record) || halvings(record) > 0)) {
             isSuspect = true;
-            int group = isLastAttempt(record) ? 1 : lastBatch.count() >> Math.min(halvings(record), 31);
-            countMax = Math.clamp(group, 1, countMax);
+            // A new leader does not know the last group, and starts from the producer's batch.
+            int half = record.groupSize > 0
+                    ? record.groupSize / 2
+                    : lastBatch.count() >> Math.clamp(halvings(record), 0, 31);
+            countMax = Math.clamp(isLastAttempt(record) ? 1 : half, 1, countMax);
         }
         KeyLane lane = record.lane;
         keysLeft -= lane != null && lane.leasedCount == 0 ? 1 : 0;

@@ -143,6 +143,7 @@ final class Settling {
     }
 
     private void noteFailure(OpenRecord record, String reason) {
+        record.groupSize = (short) Math.min(record.lease.size(), Short.MAX_VALUE);
         leases.drop(record);
         record.attempts = (short) Math.min(record.attempts + 1, Short.MAX_VALUE);
         record.dueMs = 0;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.ErrorCode;
 import io.lograft.testing.TestSize;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +158,21 @@ final class QueueLeasesTest {
 
         assertThat(accepted).hasSize(99);
         assertThat(queue.status().dead()).isEqualTo(1);
+    }
+
+    @Test
+    void groupsHalveWhateverTheBatchesOfTheProducer() {
+        for (int batch = 0; batch < 8; batch++) {
+            queue.log.append("a");
+        }
+        List<Integer> sizes = new ArrayList<>();
+
+        for (int attempt = 1; attempt <= 5; attempt++) {
+            sizes.add(queue.take(one, 100).size());
+            queue.core.release(one, queue.time());
+        }
+
+        assertThat(sizes).containsExactly(8, 8, 8, 4, 1);
     }
 
     @Test

@@ -143,7 +143,10 @@ final class ConsoleFormat {
             add(out, utf8("Offset:" + record.offset()));
         }
         if (isAsked("print.delivery", false)) {
-            add(out, utf8("Delivery:" + record.deliveryCount().map(String::valueOf).orElse("NOT_PRESENT")));
+            add(
+                    out,
+                    utf8("Delivery:"
+                            + record.deliveryCount().map(String::valueOf).orElse("NOT_PRESENT")));
         }
         if (isAsked("print.epoch", false)) {
             add(out, utf8("Epoch:" + record.leaderEpoch()));

@@ -252,7 +252,11 @@ public final class KafkaTools {
 
         @Override
         public List<String> groups(ToolLine line) {
-            return names(line, admin -> admin.groups().list().stream().filter(group -> !group.kind().equals(GroupShapes.SHARE)).map(group -> group.groupId()));
+            return names(
+                    line,
+                    admin -> admin.groups().list().stream()
+                            .filter(group -> !group.kind().equals(GroupShapes.SHARE))
+                            .map(group -> group.groupId()));
         }
 
         private List<String> names(ToolLine line, Function<Admin, Stream<String>> question) {

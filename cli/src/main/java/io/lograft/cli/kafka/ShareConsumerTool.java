@@ -55,17 +55,23 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
                         RecordTools.group(line, new ClientOptions(line)).orElse("console-share-consumer"),
                         verdict,
                         RecordTools.format(line, surroundings),
-                        new Limits(limit(line, "max-messages"), limit(line, "timeout-ms"), !line.has("reject-message-on-error"))));
+                        new Limits(
+                                limit(line, "max-messages"),
+                                limit(line, "timeout-ms"),
+                                !line.has("reject-message-on-error"))));
     }
 
     /** As in Kafka, -1 stands for no limit. */
     private static long limit(ToolLine line, String name) {
-        return TransactionTool.number(line, name, -1, Long.MAX_VALUE).filter(number -> number >= 0).orElse(Long.MAX_VALUE);
+        return TransactionTool.number(line, name, -1, Long.MAX_VALUE)
+                .filter(number -> number >= 0)
+                .orElse(Long.MAX_VALUE);
     }
 
     @Override
     public void run(ToolClients clients, PrintStream out) {
-        Map<String, String> settings = new HashMap<>(Map.of("group.id", group, "share.acknowledgement.mode", "explicit"));
+        Map<String, String> settings =
+                new HashMap<>(Map.of("group.id", group, "share.acknowledgement.mode", "explicit"));
         if (limits.recordsMax() < POLL_RECORDS_MAX) {
             // Each record that is fetched and not printed would lose one of its attempts.
             settings.put("share.acquire.mode", "record_limit");
@@ -104,8 +110,9 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
             }
         }
         if (count > 0) {
-            consumer.commitSync().forEach((partition, failure) -> failure.ifPresent(why -> err.println(
-                    "note: records of " + partition.topicPartition() + " may be delivered again: " + why.getMessage())));
+            consumer.commitSync()
+                    .forEach((partition, failure) -> failure.ifPresent(why -> err.println("note: records of "
+                            + partition.topicPartition() + " may be delivered again: " + why.getMessage())));
         }
         return count;
     }
@@ -118,7 +125,9 @@ record ShareConsumerTool(String topic, String group, AcknowledgeType verdict, Co
                     record.offset(),
                     record.deliveryCount(),
                     record.leaderEpoch().orElse(-1),
-                    Stream.of(record.headers().toArray()).map(header -> new RecordHeader(header.key(), header.value())).toList(),
+                    Stream.of(record.headers().toArray())
+                            .map(header -> new RecordHeader(header.key(), header.value()))
+                            .toList(),
                     record::key,
                     record::value)));
             return verdict;

@@ -70,7 +70,9 @@ final class ShareGroupTool {
         boolean isOfAll = line.action("group", "all-groups").equals("all-groups");
         return (clients, out) -> {
             List<String> groups = isOfAll
-                    ? listed(clients.admin()).stream().map(GroupListing::groupId).toList()
+                    ? listed(clients.admin()).stream()
+                            .map(GroupListing::groupId)
+                            .toList()
                     : line.all("group").stream().distinct().toList();
             KafkaException first = null;
             for (String group : groups) {
@@ -117,7 +119,8 @@ final class ShareGroupTool {
 
     /** A partition on which the group has not started has the value null. */
     static Map<TopicPartition, SharePartitionOffsetInfo> offsets(Admin admin, String group) {
-        return await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec())).partitionsToOffsetInfo(group));
+        return await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group));
     }
 
     /** Kafka's request deletes a consumer group too, so the kind is checked first. */
@@ -170,7 +173,8 @@ final class ShareGroupTool {
             }
             out.print(
                     line.has("export")
-                            ? ShareGroupShapes.exported(line.all("group").size() == 1 ? "" : ResetFile.quoted(group) + ",", offsets)
+                            ? ShareGroupShapes.exported(
+                                    line.all("group").size() == 1 ? "" : ResetFile.quoted(group) + ",", offsets)
                             : ShareGroupShapes.moved(group, offsets));
         };
     }

@@ -34,7 +34,8 @@ record ShareReset(List<String> topics, Target target) {
 
     static ShareReset of(ToolLine line, ToolLookups surroundings) {
         String option = line.action("to-earliest", "to-latest", "to-current", "to-offset", "to-datetime", "from-file");
-        line.only("reset-offsets", option, "group", "all-groups", "topic", "all-topics", "dry-run", "execute", "export");
+        line.only(
+                "reset-offsets", option, "group", "all-groups", "topic", "all-topics", "dry-run", "execute", "export");
         line.atMostOne("topic", "all-topics");
         if (!option.equals("from-file") && !line.has("topic") && !line.has("all-topics")) {
             throw new WrongToolUsageException("--reset-offsets needs --topic or --all-topics");
@@ -45,7 +46,9 @@ record ShareReset(List<String> topics, Target target) {
                     case "to-earliest" -> new Position(OffsetSpec.earliest());
                     case "to-latest" -> new Position(OffsetSpec.latest());
                     case "to-datetime" -> new Position(OffsetSpec.forTimestamp(timeMs(line.needed(option))));
-                    case "to-offset" -> new Fixed(TransactionTool.number(line, option, 0, Long.MAX_VALUE).orElseThrow());
+                    case "to-offset" ->
+                        new Fixed(TransactionTool.number(line, option, 0, Long.MAX_VALUE)
+                                .orElseThrow());
                     case "to-current" -> new Current();
                     default -> {
                         String file = line.needed(option);
@@ -84,7 +87,8 @@ record ShareReset(List<String> topics, Target target) {
 
         Map<TopicPartition, Long> starts = lookUp(admin, partitions, OffsetSpec.earliest());
         Map<TopicPartition, Long> ends = lookUp(admin, partitions, OffsetSpec.latest());
-        Map<TopicPartition, Long> wanted = target instanceof Position position ? lookUp(admin, partitions, position.spec()) : listed;
+        Map<TopicPartition, Long> wanted =
+                target instanceof Position position ? lookUp(admin, partitions, position.spec()) : listed;
         Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             long offset = target instanceof Fixed fixed ? fixed.offset() : wanted.getOrDefault(partition, -1L);
@@ -100,7 +104,8 @@ record ShareReset(List<String> topics, Target target) {
     }
 
     private static Map<TopicPartition, Long> lookUp(Admin admin, Set<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, OffsetSpec> asked = partitions.stream().collect(Collectors.toMap(partition -> partition, any -> spec));
+        Map<TopicPartition, OffsetSpec> asked =
+                partitions.stream().collect(Collectors.toMap(partition -> partition, any -> spec));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         await(admin.listOffsets(asked).all()).forEach((partition, found) -> offsets.put(partition, found.offset()));
         return offsets;

@@ -64,7 +64,8 @@ class ToolOutputTest {
                 Map.of(),
                 List.of());
 
-        try (ToolClients clients = new ToolClients(line, Map.of("LOGRAFT_SECURITY", directory.toString()), ResultStream.to(new ByteArrayOutputStream()))) {
+        try (ToolClients clients = new ToolClients(
+                line, Map.of("LOGRAFT_SECURITY", directory.toString()), ResultStream.to(new ByteArrayOutputStream()))) {
             assertThat(clients.hasKafkaPort()).isFalse();
         }
     }

@@ -141,15 +141,18 @@ class ShareGroupsTest {
         queue("tools", Map.of());
         write("tools", "a1", "a2", "a3");
         String groups = "kafka-share-groups.sh --group tools ";
-        String consume = "kafka-console-share-consumer.sh --topic tools --group tools --timeout-ms 60000 --max-messages ";
+        String consume =
+                "kafka-console-share-consumer.sh --topic tools --group tools --timeout-ms 60000 --max-messages ";
 
         assertThat(tool(consume + 1)).isEqualTo("a1\n");
         assertThat(tool("kafka-share-groups.sh --list --state")).containsPattern("tools +Empty");
         assertThat(tool(groups + "--describe")).containsPattern("START-OFFSET +LAG\ntools +tools +0 +1 +2\n");
         assertThat(tool("kafka-consumer-groups.sh --list")).doesNotContain("tools");
 
-        assertThat(tool(groups + "--reset-offsets --all-topics --to-earliest --export")).isEqualTo("tools,0,0\n");
-        assertThat(tool(groups + "--reset-offsets --topic tools:0 --to-offset 2 --execute")).containsPattern("tools +0 +2\n");
+        assertThat(tool(groups + "--reset-offsets --all-topics --to-earliest --export"))
+                .isEqualTo("tools,0,0\n");
+        assertThat(tool(groups + "--reset-offsets --topic tools:0 --to-offset 2 --execute"))
+                .containsPattern("tools +0 +2\n");
         try (var member = consumer("tools")) {
             assertThat(accept(member, 1)).containsExactly("a3");
             assertThat(tool(groups + "--describe --members")).containsPattern(" 1 +tools:0\n");
@@ -175,7 +178,8 @@ class ShareGroupsTest {
         admin.incrementalAlterConfigs(Map.of(
                         new ConfigResource(ConfigResource.Type.GROUP, group),
                         settings.entrySet().stream()
-                                .map(one -> new AlterConfigOp(new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
+                                .map(one -> new AlterConfigOp(
+                                        new ConfigEntry(one.getKey(), one.getValue()), AlterConfigOp.OpType.SET))
                                 .toList()))
                 .all()
                 .get();
@@ -183,7 +187,9 @@ class ShareGroupsTest {
 
     /** The key of each value is its first letter. */
     private static void write(String topic, String... values) throws Exception {
-        var sent = Stream.of(values).map(value -> producer.send(new ProducerRecord<>(topic, value.substring(0, 1), value))).toList();
+        var sent = Stream.of(values)
+                .map(value -> producer.send(new ProducerRecord<>(topic, value.substring(0, 1), value)))
+                .toList();
         for (var record : sent) {
             record.get();
         }
@@ -239,6 +245,7 @@ class ShareGroupsTest {
                 Map.of(),
                 ResultStream.to(out),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8)).orFail();
+        return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8))
+                .orFail();
     }
 }

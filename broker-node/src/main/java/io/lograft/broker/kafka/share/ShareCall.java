@@ -168,7 +168,16 @@ final class ShareCall {
                 .or(() -> AcknowledgedRange.mistake(ranges, ask.isRenewal())
                         .map(mistake -> Settled.refused(ErrorCode.INVALID_REQUEST, mistake)))
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> session.worker().settle(id, AcknowledgedRange.settlements(ranges)));
+                .orElseGet(() -> session.worker()
+                        .settle(id, AcknowledgedRange.settlements(ranges))
+                        .thenApply(this::asInKafka));
+    }
+
+    /** The ranges were checked, so a renewal is invalid only if the group allows none. Kafka calls that a wrong state. */
+    private Settled asInKafka(Settled settled) {
+        return ask.isRenewal() && settled.error() == ErrorCode.INVALID_REQUEST
+                ? Settled.refused(ErrorCode.LEASE_LOST, settled.message())
+                : settled;
     }
 
     private static CompletableFuture<List<Acquired>> nothing() {
