@@ -356,6 +356,10 @@ public final class TieredBroker implements Clock {
         return replica().log();
     }
 
+    public PartitionReader reader() {
+        return reader;
+    }
+
     public RemoteLogs uploads() {
         return logs;
     }

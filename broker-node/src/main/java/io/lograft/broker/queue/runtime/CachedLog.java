@@ -164,7 +164,8 @@ final class CachedLog implements QueueLog {
     private void end(ReadCursor cursor) {
         cursor.close();
         failure = cursor.refusal()
-                .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR)
+                .filter(refused -> refused.code() == ErrorCode.STORAGE_ERROR
+                        || refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE)
                 .map(refused -> "the log cannot be read: " + refused.message())
                 .orElse("");
         failedAtMs = loop.clock().nowMs();

@@ -1,0 +1,54 @@
+package io.lograft.broker.queue.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.TieredBroker;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A queue's log whose oldest records are only in remote storage. */
+final class CachedLogTest {
+    private final TieredBroker broker =
+            new TieredBroker("remote.storage.enable=true", "local.retention.bytes=1", "remote.upload.interval.ms=1000");
+    private CachedLog log;
+    private int wakeCount;
+
+    @BeforeEach
+    void uploadRecords() {
+        broker.write(30);
+        broker.pass(4_000);
+        assertThat(broker.log().logStartOffset()).isPositive();
+        QueueLeaders.Local local = new QueueLeaders.Local(null, broker.reader(), null, null, 1 << 20);
+        QueueContext context = new QueueContext(broker::image, local, null, null, new QueueMemory(1 << 20), null);
+        log = new CachedLog(context, broker.replica(), 0, broker.replica().loop(), () -> wakeCount++);
+    }
+
+    /** Asks for the batch, and again once a download has had its turn. */
+    private boolean reads(long offset) {
+        boolean isAtHand = log.batchAt(offset).isPresent();
+        broker.settle();
+        return isAtHand || log.batchAt(offset).isPresent();
+    }
+
+    @Test
+    void readsFromThePartitionsStartIntoTheLocalLog() {
+        assertThat(log.startOffset()).isZero();
+        assertThat(TieredBroker.range(0, 30)).allMatch(this::reads);
+    }
+
+    @Test
+    void aFailingStoreIsReportedAndAskedAgainOnlyAfterAPause() {
+        broker.store.refuses = call -> true;
+
+        assertThat(reads(0)).isFalse();
+        assertThat(reads(0)).isFalse();
+
+        assertThat(wakeCount).isOne();
+        assertThat(log.obstacle()).startsWith("the log cannot be read: orders");
+
+        broker.store.refuses = call -> false;
+        broker.pass(2_000);
+        assertThat(reads(0)).isTrue();
+        assertThat(log.obstacle()).isEmpty();
+    }
+}
