@@ -396,7 +396,7 @@ public final class SettingTable {
     public static final Setting<String> REMOTE_URL = broker(
                     REMOTE,
                     "remote.storage.url",
-                    matching("s3://[^/\\s]+(/.*)?|file:///.+", "s3://BUCKET/PREFIX or file:///DIR"))
+                    matching("file:///.+", "file:///DIR (S3 is not supported yet)"))
             .described("Where topics with remote.storage.enable=true keep their records. Give all brokers the same"
                     + " value. A directory must be one that all brokers share.");
 

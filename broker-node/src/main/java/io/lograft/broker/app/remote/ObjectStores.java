@@ -17,9 +17,6 @@ public final class ObjectStores {
         if (config.url().isEmpty()) {
             return new AbsentStore("broker " + self + " has no remote.storage.url");
         }
-        String url = config.url().get();
-        return url.startsWith(DIRECTORY)
-                ? new DirectoryStore(Path.of(url.substring(DIRECTORY.length())))
-                : new AbsentStore("broker " + self + " cannot use remote.storage.url=" + url);
+        return new DirectoryStore(Path.of(config.url().get().substring(DIRECTORY.length())));
     }
 }

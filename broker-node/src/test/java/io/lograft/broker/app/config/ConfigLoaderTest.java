@@ -165,6 +165,15 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void remoteStorageMustBeADirectory() throws Exception {
+        assertThat(load("remote.storage.url=file:///mnt/history").remote().url())
+                .contains("file:///mnt/history");
+        assertThatThrownBy(() -> load("remote.storage.url=s3://history/orders"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("S3 is not supported");
+    }
+
+    @Test
     void segmentsMayBeSmallerThanBatches() throws Exception {
         BrokerConfig config = load("log.segment.bytes=5000");
         assertThat(config.storage().log().segmentBytes()).isEqualTo(5000);
