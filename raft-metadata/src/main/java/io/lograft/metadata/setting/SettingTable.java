@@ -394,9 +394,7 @@ public final class SettingTable {
     // ---- Remote storage
 
     public static final Setting<String> REMOTE_URL = broker(
-                    REMOTE,
-                    "remote.storage.url",
-                    matching("file:///.+", "file:///DIR (S3 is not supported yet)"))
+                    REMOTE, "remote.storage.url", matching("file:///.+", "file:///DIR (S3 is not supported yet)"))
             .described("Where topics with remote.storage.enable=true keep their records. Give all brokers the same"
                     + " value. A directory must be one that all brokers share.");
 

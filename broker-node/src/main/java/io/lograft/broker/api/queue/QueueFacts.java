@@ -26,9 +26,8 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
         Map<String, String> settings = topic.map(found -> values(sources.topicLayers(state.image(), found)))
                 .orElse(Map.of());
         String retention = settings.get(SettingTable.RETENTION_MS.topicKey());
-        return retention != null && settings.getOrDefault("cleanup.policy", "").contains("delete")
-                ? Long.parseLong(retention)
-                : FOR_EVER;
+        String cleanup = settings.getOrDefault(SettingTable.CLEANUP_POLICY.topicKey(), "");
+        return retention != null && cleanup.contains("delete") ? Long.parseLong(retention) : FOR_EVER;
     }
 
     private static Map<String, String> values(List<SettingSources.Layered> settings) {
@@ -43,7 +42,7 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
     void checkPauses(Map<String, String> settings, List<String> topics) {
         for (String topic : topics) {
             long retentionMs = retentionMs(state.image().topic(topic));
-            for (String key : List.of("share.retry.backoff.ms", "share.retry.backoff.max.ms")) {
+            for (String key : List.of(SettingTable.SHARE_BACKOFF.key(), SettingTable.SHARE_BACKOFF_MAX.key())) {
                 String pause = settings.getOrDefault(key, "");
                 if (retentionMs != FOR_EVER && pause.matches("[0-9]{1,18}") && Long.parseLong(pause) > retentionMs) {
                     throw GrpcErrors.exception(
