@@ -94,7 +94,11 @@ public final class ServedBroker implements AutoCloseable {
 
     /** Its fetches read from this source. */
     public ServedBroker(long memoryBytes, ReadSource source) {
-        service = service(memoryBytes, source);
+        service = service(memoryBytes, source, SecurityMode.OPEN);
+    }
+
+    public ServedBroker(SecurityMode mode) {
+        service = service(64 << 20, ReadSource.LOCAL, mode);
     }
 
     public ScriptedQueues queues() {
@@ -105,7 +109,7 @@ public final class ServedBroker implements AutoCloseable {
         return metadata;
     }
 
-    private KafkaService service(long memoryBytes, ReadSource source) {
+    private KafkaService service(long memoryBytes, ReadSource source, SecurityMode mode) {
         metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
         metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -168,7 +172,7 @@ public final class ServedBroker implements AutoCloseable {
                                 true),
                         new KafkaService.Settings(new RuntimeChanges(metadata::submit), settings),
                         new KafkaService.Security(
-                                TestAccess.logins(SecurityMode.OPEN, metadata::image),
+                                TestAccess.logins(mode, metadata::image),
                                 Optional.empty(),
                                 new AccessChanges(metadata::submit)),
                         BrokerMetrics.NONE),

@@ -226,6 +226,25 @@ final class UploadTest {
     }
 
     @Test
+    void aStartThatFollowsAMirrorsSourceMovesTheTierToo() {
+        upload(60);
+        broker.replica().advanceStart(25);
+        broker.pass(4_000);
+        assertThat(broker.offset(new Position.Earliest())).isEqualTo(25);
+
+        broker.store.refuses = call -> true;
+        broker.write(40);
+        broker.replica().advanceStart(80);
+        broker.pass(4_000);
+        assertThat(broker.log().logStartOffset()).as("the tier ends at 60").isLessThanOrEqualTo(60);
+
+        broker.store.refuses = call -> false;
+        broker.assertSwept();
+        assertThat(broker.offset(new Position.Earliest())).isEqualTo(80);
+        assertThat(broker.readFrom(80)).isEqualTo(range(80, 100));
+    }
+
+    @Test
     void aDeletionThatTheStoreCannotRecordFailsAndDeletesNothing() {
         upload(60);
         broker.store.refuses = call -> true;

@@ -227,6 +227,11 @@ public final class PartitionRuntime {
         });
     }
 
+    /** Has a leader drop the committed records below an offset, also from remote storage. Any thread. */
+    public void advanceStart(long offset) {
+        context.loop().execute(() -> remote.advanceStart(offset));
+    }
+
     /** Sends an event to the replica. Any thread. */
     public void deliver(ReplicaEvent event) {
         context.loop().execute(() -> on(event));
@@ -258,11 +263,6 @@ public final class PartitionRuntime {
      * taken even by an overloaded loop, as it ends work that was accepted. Any thread.
      */
     public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
-        if (view.isLeader()
-                && produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent()) {
-            // The producer's records were refused, and its marker would take an offset that belongs to the source.
-            return CompletableFuture.completedFuture(new TransactionReply.Written());
-        }
         CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
         ProduceWork work = ProduceWork.ofMarker(
                 write,
@@ -272,7 +272,15 @@ public final class PartitionRuntime {
                         outcome instanceof ProduceOutcome.Refused refused
                                 ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
                                 : new TransactionReply.Written()));
-        context.loop().execute(() -> requests.produce(work));
+        context.loop().execute(() -> {
+            boolean isMirrored = produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent();
+            if (isMirrored && !isStopped && replica.isLeader()) {
+                // The producer's records were refused, and its marker would take an offset that belongs to the source.
+                reply.complete(new TransactionReply.Written());
+            } else {
+                requests.produce(work);
+            }
+        });
         return reply;
     }
 

@@ -54,6 +54,9 @@ public final class RemotePart {
 
     private long heldSinceMs;
 
+    /** The greatest offset of {@link #advanceStart} in this leadership. */
+    private long wantedStartOffset;
+
     RemotePart(ReplicaContext partition, PartitionReplica replica, OpenRequests requests, FlushDriver flushes) {
         this.partition = partition;
         this.replica = replica;
@@ -67,6 +70,9 @@ public final class RemotePart {
         cleanup = newer.log().cleanup();
         partition.log().remoteChanged(spec.readable());
         PartitionConfiguration wanted = newer.configuration();
+        if (!leads(wanted.leaderEpoch())) {
+            wantedStartOffset = 0;
+        }
         if (!wanted.isLeader() || leads(wanted.leaderEpoch()) || !lacksUploads()) {
             held = null;
             return wanted;
@@ -118,6 +124,18 @@ public final class RemotePart {
     }
 
     // ---- deletions of records
+
+    /** A tier's start moves first, and the local log follows it. Otherwise the tier would get a gap. */
+    void advanceStart(long offset) {
+        if (isStopped || !replica.isLeader()) {
+            return;
+        }
+        if (spec.isTiered(cleanup)) {
+            wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, replica.highWatermark()));
+        } else {
+            partition.on(new ReplicaEvent.RetentionDue(offset));
+        }
+    }
 
     /** As {@link PartitionRuntime#deleteRecords}. */
     void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
@@ -198,8 +216,7 @@ public final class RemotePart {
                 log.compactionCheckpoint(),
                 deletions.stream()
                         .mapToLong(WaitingDeletion::beforeOffset)
-                        .max()
-                        .orElse(0),
+                        .reduce(wantedStartOffset, Math::max),
                 cleanup,
                 spec.config(),
                 partition.turns().retention().isClockSound().getAsBoolean());

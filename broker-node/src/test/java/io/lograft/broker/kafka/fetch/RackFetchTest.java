@@ -8,9 +8,13 @@ import static io.lograft.broker.fuzz.FuzzedBroker.OTHER;
 import static io.lograft.broker.fuzz.FuzzedBroker.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.broker.kafka.connection.CertifiedUser;
 import io.lograft.broker.replica.ReaderState;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
@@ -42,13 +46,15 @@ final class RackFetchTest {
     private static final short VERSION = 12;
     private static final int BATCH_BYTES = FuzzedBroker.batch().length;
     private static final long STREAM = 7;
+    private static final AccessRule MAY_READ = AccessRule.allow("alice", Operation.READ, ServedBroker.TOPIC);
 
-    private final ServedBroker broker = new ServedBroker();
-    private final EmbeddedChannel client = broker.connect();
+    private final ServedBroker broker = new ServedBroker(SecurityMode.REQUIRED);
+    private final EmbeddedChannel client = new CertifiedUser("alice").signIn(broker.connect());
 
     @BeforeEach
     void followUpToOffsetTwo() {
         broker.metadata().submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.OPERATIONS));
+        broker.metadata().submit(new MetadataCommand.AlterAccess(List.of(MAY_READ), List.of()));
         place(SELF, "here");
         place(OTHER, "there");
         broker.deliver(FOLLOWED, new ReplicaEvent.LeaderStreamOpened(OTHER, StreamKind.IN_SYNC, STREAM));
@@ -110,6 +116,33 @@ final class RackFetchTest {
         hear(4, 2);
 
         assertSentToTheLeader(fetch(request(FOLLOWED, 0, "here")));
+    }
+
+    @Test
+    void aFollowerDoesNotServeAUserWhoseRightWasRevoked() {
+        assertThat(fetch(request(FOLLOWED, 0, "here")).records().sizeInBytes()).isEqualTo(BATCH_BYTES);
+        revoke();
+
+        assertDenied(fetch(request(FOLLOWED, 0, "here")));
+    }
+
+    @Test
+    void aFetchThatWaitsAtAFollowerGetsNoRecordAfterARevocation() {
+        send(request(FOLLOWED, 2, "here"));
+        revoke();
+
+        hear(4, 0);
+
+        assertDenied(answer());
+    }
+
+    private void revoke() {
+        broker.metadata().submit(new MetadataCommand.AlterAccess(List.of(), List.of(MAY_READ)));
+    }
+
+    private static void assertDenied(PartitionData answer) {
+        assertThat(answer.errorCode()).isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        assertThat(answer.records().sizeInBytes()).isZero();
     }
 
     @Test

@@ -6,10 +6,14 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.transaction.WireProducer.Versions;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.broker.validation.WriteBan;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -116,6 +120,34 @@ final class ReadCommittedTest {
 
         assertThat(find(LATEST, COMMITTED)).isEqualTo(6);
         assertThat(read(fetch(0)).abortedTransactions()).containsExactly(aborted(a, 4));
+    }
+
+    @Test
+    void aTransactionTakesNoOffsetOfAMirroredTopic() {
+        ban(true);
+        WireProducer a = new WireProducer(broker, "a", WireProducer.Versions.JAVA_3_9);
+
+        assertThat(a.add(0)).containsExactly(Errors.NONE);
+        assertThat(a.produce("a", BatchHeader.TRANSACTIONAL_ATTRIBUTE)).isEqualTo(Errors.POLICY_VIOLATION);
+        a.end(Outcome.ABORT);
+
+        assertThat(a.add(0)).as("the abort is complete").containsExactly(Errors.NONE);
+        assertThat(find(LATEST, UNCOMMITTED)).isEqualTo(4);
+    }
+
+    @Test
+    void anOpenTransactionEndsInATopicThatWasSetReadOnly() {
+        WireProducer a = producer("a");
+        a.write();
+        ban(false);
+
+        a.end(Outcome.COMMIT);
+
+        assertThat(find(LATEST, COMMITTED)).isEqualTo(6);
+    }
+
+    private void ban(boolean isMirrored) {
+        broker.checkBy(ProduceRules.of(1 << 16).under(Optional.of(new WriteBan("it is read-only", isMirrored))));
     }
 
     @Test
