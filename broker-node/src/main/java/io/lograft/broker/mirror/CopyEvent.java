@@ -3,8 +3,13 @@ package io.lograft.broker.mirror;
 /** What happens to a {@link PartitionCopy}. */
 public sealed interface CopyEvent {
 
-    /** The own log was read, as the copy asked for. With {@code keepsRecords} it has a retention of its own. */
-    record Opened(OwnTail tail, boolean isCompacted, boolean keepsRecords) implements CopyEvent {}
+    /**
+     * The own log was read, as the copy asked for.
+     *
+     * @param keepsRecords true if it has a retention of its own
+     * @param tombstoneMs the source's {@code delete.retention.ms}
+     */
+    record Opened(OwnTail tail, boolean isCompacted, boolean keepsRecords, long tombstoneMs) implements CopyEvent {}
 
     /** The read that the copy asked for is on its way. */
     record ReadSent() implements CopyEvent {}

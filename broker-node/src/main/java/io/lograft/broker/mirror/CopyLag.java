@@ -52,9 +52,14 @@ public final class CopyLag {
         return sourceEndOffset;
     }
 
+    /** The time since the copy last had everything, or since this leadership began. */
+    long watchedMillis(long nowMs) {
+        return nowMs - completeAtMs;
+    }
+
     /** Until a backlog is worked off for the first time, only the timestamp of its records tells how old it is. */
     public long millis(long nowMs, long wallMs) {
         boolean isInBacklog = !wasEverComplete && goalOffset != NONE && newestRecordWallMs > 0;
-        return Math.max(nowMs - completeAtMs, isInBacklog ? wallMs - newestRecordWallMs : 0);
+        return Math.max(watchedMillis(nowMs), isInBacklog ? wallMs - newestRecordWallMs : 0);
     }
 }

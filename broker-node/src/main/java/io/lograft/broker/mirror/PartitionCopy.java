@@ -14,7 +14,8 @@ import java.util.Optional;
  * OPENING  → CHECKING  the own tail was read
  * CHECKING → COPYING   the source has the same records there
  * any      → OPENING   trouble on either side
- * any      → FAILED    the source has lost records that were copied, was replaced, or has a batch that cannot be copied
+ * any      → FAILED    the source has lost records that were copied, was replaced, or has a batch that cannot be copied,
+ *                      or it may have removed tombstones that were not copied
  * any      → STOPPED   the metadata no longer want it copied
  * </pre>
  *
@@ -28,6 +29,9 @@ public final class PartitionCopy {
 
     /** With more than one, the next read overlaps the commit. */
     private static final int APPENDS_MAX = 2;
+
+    /** Where tombstones are kept for a shorter time, every reader misses some, and no mirror could run. */
+    static final long TOMBSTONE_MS_MIN = 3_600_000;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -59,6 +63,9 @@ public final class PartitionCopy {
 
     /** The check found nothing to compare, so the next read asks whether the source's log reaches the own end. */
     private boolean isProbing;
+
+    /** The copy has failed for that reason in this backlog, so a resume means that the operator accepts it. */
+    private boolean hasWarnedOfTombstones;
 
     private long nextOffset;
     private int lastEpoch = -1;
@@ -212,6 +219,15 @@ public final class PartitionCopy {
     private void copy(SourceAnswer.Records answer, long nowMs, List<CopyEffect> effects) {
         SourceBatches batches = new SourceBatches(answer, nextOffset);
         lag.sourceEndsAt(answer.lastStableOffset(), committedOffset, nowMs);
+        hasWarnedOfTombstones &= mayMissTombstones(nowMs);
+        if (batches.hasHoles() && mayMissTombstones(nowMs) && !hasWarnedOfTombstones) {
+            hasWarnedOfTombstones = true;
+            fail(
+                    "the copy was behind for longer than delete.retention.ms, and the source has compacted records after"
+                            + " offset " + nextOffset + ", so the copy may keep keys that were deleted",
+                    effects);
+            return;
+        }
         if (batches.nextOffset() > nextOffset) {
             ChunkBuilder chunk = new ChunkBuilder(nextOffset);
             batches.visible().forEach(chunk::add);
@@ -230,6 +246,12 @@ public final class PartitionCopy {
             wantedStartOffset = Math.max(wantedStartOffset, answer.logStartOffset());
         }
         followLogStart(effects);
+    }
+
+    private boolean mayMissTombstones(long nowMs) {
+        return opened.isCompacted()
+                && nextOffset > 0
+                && lag.watchedMillis(nowMs) > Math.max(opened.tombstoneMs(), TOMBSTONE_MS_MIN);
     }
 
     /** The source's log starts after the copy's end. That is a loss, unless nothing was copied yet. */

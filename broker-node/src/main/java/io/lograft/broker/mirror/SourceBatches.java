@@ -37,6 +37,7 @@ public final class SourceBatches {
     private final Set<Long> abortingProducers = new HashSet<>();
     private long nextOffset;
     private int lastEpoch = -1;
+    private boolean hasHoles;
     private Optional<String> fault = Optional.empty();
 
     /** Reads the answer to a read at this offset, up to the first batch that is cut off or cannot be copied. */
@@ -98,6 +99,8 @@ public final class SourceBatches {
         if (header.nextOffset() <= nextOffset) {
             return;
         }
+        hasHoles |=
+                header.baseOffset() > nextOffset || header.recordCount() < header.nextOffset() - header.baseOffset();
         if (isVisible) {
             batch.assign(header.baseOffset(), 0);
             if (header.hasProducer() || header.isTransactional() || header.baseSequence() >= 0) {
@@ -165,6 +168,11 @@ public final class SourceBatches {
     /** The offset after all that was read, visible or not. */
     public long nextOffset() {
         return nextOffset;
+    }
+
+    /** True if compaction has removed records among the offsets that were read. */
+    boolean hasHoles() {
+        return hasHoles;
     }
 
     /** The source's leader epoch of the last batch; -1 if there is none. */

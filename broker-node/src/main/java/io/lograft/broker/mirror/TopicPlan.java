@@ -5,10 +5,12 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** What a mirror does about one topic of its source. Pure. */
 public sealed interface TopicPlan {
@@ -74,7 +76,37 @@ public sealed interface TopicPlan {
         return offer.link()
                 .filter(link -> !link.isReadOnly()
                         && link.origin().topicId().equals(present.get().id()))
-                .<TopicPlan>map(link -> new Reverse(present.get().id(), origin, link.endOffsets()))
+                .map(link -> isOutdated(
+                                link, offer, image.mirrors().link(present.get().id()))
+                        ? new Skip(
+                                "it was mirrored back from the source already, so this cluster has the newer records")
+                        : (TopicPlan) new Reverse(present.get().id(), origin, sharedEnds(link)))
                 .orElseGet(() -> new Skip("a topic of this name exists here; delete it, and the mirror creates it"));
+    }
+
+    /**
+     * After a way back, each side has a link to the other, and only the later one counts. Following the earlier one would
+     * replace the topic that is in use by the one that was given up. A promotion leaves its source read-only.
+     */
+    private static boolean isOutdated(TopicLink offered, Offer offer, Optional<TopicLink> own) {
+        if (own.isEmpty() || !own.get().origin().topicId().equals(offer.topic().id())) {
+            return false;
+        }
+        long lead = total(own.get()) - total(offered);
+        boolean hasHandedOver = Boolean.parseBoolean(offer.settings().values().get(SettingTable.READ_ONLY.topicKey()));
+        return own.get().isReadOnly() || lead > 0 || (lead == 0 && hasHandedOver);
+    }
+
+    private static long total(TopicLink link) {
+        return link.endOffsets().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** A copy that had failed may differ from this cluster's partition at any offset. */
+    private static List<Long> sharedEnds(TopicLink link) {
+        return IntStream.range(0, link.endOffsets().size())
+                .mapToObj(partition -> link.findings().failures().containsKey(partition)
+                        ? Long.valueOf(0)
+                        : link.endOffsets().get(partition))
+                .toList();
     }
 }

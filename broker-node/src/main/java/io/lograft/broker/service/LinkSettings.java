@@ -3,6 +3,7 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +22,7 @@ public final class LinkSettings {
     private static final String CLUSTERS = "mirror.source.cluster.ids";
     private static final String TOPIC_ID = "mirror.source.topic.id";
     private static final String END_OFFSETS = "mirror.end.offsets";
+    private static final String FAILED_PARTITIONS = "mirror.failed.partitions";
 
     private LinkSettings() {}
 
@@ -32,8 +34,8 @@ public final class LinkSettings {
             settings.put(STATE, link.state().word());
             settings.put(CLUSTERS, String.join(",", link.origin().clusterIds()));
             settings.put(TOPIC_ID, link.origin().topicId().toString());
-            settings.put(
-                    END_OFFSETS, link.endOffsets().stream().map(String::valueOf).collect(Collectors.joining(",")));
+            settings.put(END_OFFSETS, text(link.endOffsets()));
+            settings.put(FAILED_PARTITIONS, text(link.findings().failures().keySet()));
         });
         settings.values().removeIf(String::isEmpty);
         return settings;
@@ -45,6 +47,9 @@ public final class LinkSettings {
             return Optional.empty();
         }
         try {
+            SortedMap<Integer, String> failures = new TreeMap<>();
+            items(settings.getOrDefault(FAILED_PARTITIONS, ""))
+                    .forEach(partition -> failures.put(Integer.valueOf(partition), ""));
             return Optional.of(new TopicLink(
                     topic,
                     settings.getOrDefault(NAME, ""),
@@ -54,10 +59,14 @@ public final class LinkSettings {
                     items(settings.getOrDefault(END_OFFSETS, "")).stream()
                             .map(Long::valueOf)
                             .toList(),
-                    TopicLink.Findings.NONE));
+                    new TopicLink.Findings(failures, new TreeMap<>())));
         } catch (IllegalArgumentException foreign) {
             return Optional.empty();
         }
+    }
+
+    private static String text(Collection<? extends Number> numbers) {
+        return numbers.stream().map(Number::toString).collect(Collectors.joining(","));
     }
 
     private static List<String> items(String text) {

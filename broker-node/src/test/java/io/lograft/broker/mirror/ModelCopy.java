@@ -55,7 +55,7 @@ final class ModelCopy {
                             .filter(batch -> batch.nextOffset() > offset)
                             .findFirst()
                             .orElseThrow());
-            on(new CopyEvent.Opened(tail, isCompacted, keepsRecords));
+            on(new CopyEvent.Opened(tail, isCompacted, keepsRecords, 0));
         }
         copy.nextRead().ifPresent(place -> {
             on(new CopyEvent.ReadSent());
@@ -71,6 +71,12 @@ final class ModelCopy {
             }
             on(outcome);
         }
+    }
+
+    void pause(long ms) {
+        on(new CopyEvent.Wanted(false));
+        nowMs += ms;
+        on(new CopyEvent.Wanted(true));
     }
 
     /** Runs without faults, for longer than the copy doubts a finding. */

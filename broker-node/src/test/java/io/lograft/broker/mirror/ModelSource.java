@@ -79,7 +79,10 @@ final class ModelSource {
 
     /** Removes a plain batch, as compaction does. It never takes the last one below the stable offset. */
     void compact(Random random) {
-        int index = random.nextInt(Math.max(1, log.size()));
+        compact(random.nextInt(Math.max(1, log.size())));
+    }
+
+    void compact(int index) {
         if (index + 1 < log.size()
                 && log.get(index + 1).nextOffset() <= stableOffset()
                 && !log.get(index).header().isTransactional()) {

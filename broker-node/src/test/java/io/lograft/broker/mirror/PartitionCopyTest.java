@@ -189,6 +189,30 @@ class PartitionCopyTest {
     }
 
     @Test
+    void aCopyThatMayHaveMissedTombstonesStopsUntilItIsResumed() {
+        copy.isCompacted = true;
+        source.write(1, Compression.NONE);
+        copy.settle();
+        copy.pause(PartitionCopy.TOMBSTONE_MS_MIN + 1);
+        source.write(1, Compression.NONE);
+        copy.settle();
+        assertThat(copy.failures).as("nothing was compacted").isEmpty();
+
+        copy.pause(PartitionCopy.TOMBSTONE_MS_MIN + 1);
+        source.write(1, Compression.NONE);
+        source.write(1, Compression.NONE);
+        source.compact(2);
+        copy.settle();
+        assertThat(copy.failures).singleElement().asString().contains("delete.retention.ms", "after offset 2");
+        assertThat(copy.end()).isEqualTo(2);
+
+        copy.pause(0);
+        copy.settle();
+        assertThat(copy.failures).hasSize(1);
+        assertThat(copy.visible()).containsOnlyKeys(0L, 1L, 3L);
+    }
+
+    @Test
     void aFullDiskMakesTheCopyWaitAndTheLagGrow() {
         copy.settle();
         copy.isDiskFull = true;

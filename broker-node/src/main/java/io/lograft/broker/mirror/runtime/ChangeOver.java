@@ -128,6 +128,7 @@ final class ChangeOver {
             TopicSync sync = new TopicSync(context, mirror, source, source.await(source.view()));
             notes.addAll(sync.notes(sync.apply()));
             topics = chosen();
+            checkNoneLeftOut(sync);
             advance(TopicLink.State.MIRRORING);
             await(this::notClose);
             SourceStandstill standstill = new SourceStandstill(source, topics.keySet());
@@ -137,6 +138,7 @@ final class ChangeOver {
                 advance(TopicLink.State.STOPPING);
                 await(this::notStopped);
                 await(() -> copyOffsets(source));
+                checkNoneLeftOut(new TopicSync(context, mirror, source, source.await(source.view())));
                 // A producer may have written while the copy stopped.
                 standstill.look(nowMs()).or(() -> notReached(standstill)).ifPresent(obstacle -> {
                     throw refusal(obstacle);
@@ -151,6 +153,15 @@ final class ChangeOver {
                                 failed.getMessage() + ". These topics may still have read.only=true at the source: "
                                         + Amount.some(frozen));
             }
+        }
+    }
+
+    /** A topic could not be created here, or is newer than the request. An ended mirror would never copy it. */
+    private void checkNoneLeftOut(TopicSync sync) {
+        List<String> left = sync.copiedBesides(topics.keySet());
+        if (request.getTopicsCount() == 0 && !left.isEmpty()) {
+            throw refusal("these topics of the source are not mirrored yet: " + Amount.some(left)
+                    + ". See \"lograft mirror describe\" and try again, or name the other topics with --topic");
         }
     }
 

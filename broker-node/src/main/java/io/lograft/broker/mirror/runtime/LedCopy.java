@@ -11,6 +11,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CopyStatus;
@@ -92,10 +93,19 @@ final class LedCopy {
         }
         try {
             log().filter(OwnLog::isAllCommitted)
-                    .ifPresent(log -> on(new CopyEvent.Opened(log.tail(), log.isCompacted(), mirror.keepsRecords())));
+                    .ifPresent(log -> on(
+                            new CopyEvent.Opened(log.tail(), log.isCompacted(), mirror.keepsRecords(), tombstoneMs())));
         } catch (MirrorException unreadable) {
             on(new CopyEvent.Interrupted(unreadable.getMessage()));
         }
+    }
+
+    /** The topic has the source's value, unless that is Kafka's default. */
+    private long tombstoneMs() {
+        return context.image()
+                .topic(key.id().topic())
+                .flatMap(topic -> SettingTable.CLEANER_TOMBSTONES.ofTopic(topic.configs()))
+                .orElse(TimeUnit.DAYS.toMillis(1));
     }
 
     void on(CopyEvent event) {

@@ -20,6 +20,7 @@ import io.lograft.proto.v1.CommittedOffset;
 import io.lograft.proto.v1.CopyStatus;
 import io.lograft.proto.v1.FetchOffsetsRequest;
 import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,8 +102,7 @@ final class OffsetSync {
                 copy(
                         image,
                         name,
-                        policy.due(name, group.offsets(), ends, context.clock().nowMs()),
-                        outcome);
+                        policy.due(name, group.offsets(), ends, context.clock().nowMs()));
             } catch (MirrorException refused) {
                 if (refused.code() == ErrorCode.GROUP_NOT_EMPTY) {
                     outcome.activeHere().add(name);
@@ -127,8 +127,7 @@ final class OffsetSync {
                 .isPresent();
     }
 
-    private void copy(
-            ClusterImage image, String group, Map<TopicPartition, SourceCluster.Position> due, Outcome outcome) {
+    private void copy(ClusterImage image, String group, Map<TopicPartition, SourceCluster.Position> due) {
         if (due.isEmpty()) {
             return;
         }
@@ -154,8 +153,9 @@ final class OffsetSync {
                             coordinator, channel -> stub(channel).commitOffsets(commit.build()))
                     .getResultsList()) {
                 if (result.hasFailure()) {
-                    outcome.refusals().add(refusal(group, result.getFailure().getMessage()));
-                    return;
+                    throw new MirrorException(
+                            ErrorCodes.fromProto(result.getFailure().getCode()),
+                            result.getFailure().getMessage());
                 }
             }
         }

@@ -3,7 +3,6 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.OwnTail;
-import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
@@ -91,6 +90,6 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
     }
 
     void advanceStart(long offset) {
-        replica.deliver(new ReplicaEvent.RetentionDue(offset));
+        replica.advanceStart(offset);
     }
 }

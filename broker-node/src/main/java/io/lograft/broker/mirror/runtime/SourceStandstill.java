@@ -3,6 +3,8 @@ package io.lograft.broker.mirror.runtime;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.service.LinkSettings;
+import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
@@ -43,7 +45,11 @@ final class SourceStandstill {
         List<String> notes = new ArrayList<>();
         List<String> open = new ArrayList<>();
         new TreeMap<>(source.await(source.settings(broker, topics))).forEach((topic, settings) -> {
-            if (!settings.values().containsKey(key)) {
+            // The setting does not stop a mirror of the source.
+            boolean isMirrored = LinkSettings.parse(TopicLink.Origin.NO_ID, settings.values())
+                    .filter(TopicLink::isReadOnly)
+                    .isPresent();
+            if (isMirrored || !settings.values().containsKey(key)) {
                 open.add(topic);
             } else if (!Boolean.parseBoolean(settings.values().get(key))) {
                 // If the answer is lost, the setting may have been made.

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -56,6 +57,15 @@ final class TopicSync {
 
     SortedMap<String, TopicPlan> plans() {
         return plans;
+    }
+
+    /** The topics that the mirror copies or would create, except for these. */
+    List<String> copiedBesides(Set<String> topics) {
+        return plans.keySet().stream()
+                .filter(name -> !topics.contains(name))
+                .filter(name ->
+                        plans.get(name) instanceof TopicPlan.Create || plans.get(name) instanceof TopicPlan.Follow)
+                .toList();
     }
 
     int partitionCount(String topic) {

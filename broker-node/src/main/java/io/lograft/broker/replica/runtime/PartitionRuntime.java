@@ -273,7 +273,8 @@ public final class PartitionRuntime {
                                 ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
                                 : new TransactionReply.Written()));
         context.loop().execute(() -> {
-            boolean isMirrored = produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent();
+            boolean isMirrored =
+                    produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent();
             if (isMirrored && !isStopped && replica.isLeader()) {
                 // The producer's records were refused, and its marker would take an offset that belongs to the source.
                 reply.complete(new TransactionReply.Written());

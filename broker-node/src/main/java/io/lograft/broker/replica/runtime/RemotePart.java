@@ -214,9 +214,7 @@ public final class RemotePart {
                 replica.highWatermark(),
                 log.retained(),
                 log.compactionCheckpoint(),
-                deletions.stream()
-                        .mapToLong(WaitingDeletion::beforeOffset)
-                        .reduce(wantedStartOffset, Math::max),
+                deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max),
                 cleanup,
                 spec.config(),
                 partition.turns().retention().isClockSound().getAsBoolean());

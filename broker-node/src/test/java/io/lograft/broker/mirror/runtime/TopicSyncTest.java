@@ -1,0 +1,185 @@
+package io.lograft.broker.mirror.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.fuzz.FuzzedState;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.mirror.TopicPlan;
+import io.lograft.broker.service.LinkSettings;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.EndMirrorRequest;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which topics a mirror creates, refuses and takes back. The source's topic "orders" has two partitions. */
+final class TopicSyncTest {
+    private static final TopicId AT_SOURCE = new TopicId(7, 7);
+    private static final Mirror FIRST = mirror("first");
+    private static final Mirror SECOND = mirror("second");
+
+    private final FuzzedMetadata metadata = new FuzzedMetadata();
+    private final SortedMap<String, SourceView.Topic> topics = new TreeMap<>();
+    private final Map<String, String> settings = new HashMap<>();
+    private final SourceView view = new SourceView("source-id", List.of(1), topics, Map.of());
+    private final SourceCluster source = source();
+    private final MirrorContext context = new MirrorContext(
+            new FuzzedState(metadata),
+            this::submit,
+            null,
+            null,
+            broker -> Optional.empty(),
+            address -> source,
+            new MirrorContext.Settings(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), Duration.ZERO, Duration.ZERO),
+            Clock.SYSTEM);
+    private boolean refusesTopics;
+
+    @BeforeEach
+    void mirrorOrders() {
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        context.change(new MirrorChange.Define(FIRST));
+        offer("orders", AT_SOURCE);
+        assertThat(sync(FIRST).apply()).isEmpty();
+    }
+
+    @Test
+    void aPromotionDoesNotEndAMirrorThatLacksATopic() {
+        offer("late", new TopicId(8, 8));
+        refusesTopics = true;
+        EndMirrorRequest promotion =
+                EndMirrorRequest.newBuilder().setName("first").setTimeoutMs(1).build();
+
+        assertThatThrownBy(() -> new ChangeOver(context, promotion).run())
+                .hasMessageContaining("not mirrored yet: late");
+    }
+
+    @Test
+    void aCopyOfThisClustersTopicIsACircle() {
+        sourceHasMirrored("mirroring", "");
+
+        assertThat(plan()).isInstanceOf(TopicPlan.Circle.class);
+    }
+
+    @Test
+    void theWayBackFollowsOnlyTheLaterOfTwoLinks() {
+        sourceHasMirrored("promoted", "5,5");
+        assertThat(plan()).as("while it is mirrored back").isInstanceOf(TopicPlan.Skip.class);
+
+        end(9, 5);
+        assertThat(plan()).isInstanceOf(TopicPlan.Skip.class);
+
+        sourceHasMirrored("promoted", "9,5");
+        assertThat(keptOffsets()).containsExactly(9L, 5L);
+        settings.put("read.only", "true");
+        assertThat(plan()).isInstanceOf(TopicPlan.Skip.class);
+
+        sourceHasMirrored("promoted", "9,6");
+        assertThat(keptOffsets()).containsExactly(9L, 6L);
+    }
+
+    @Test
+    void theWayBackSharesNothingOfAPartitionThatHadFailed() {
+        context.change(new MirrorChange.Fail(new PartitionId(orders(), 1), "the source has lost records"));
+        end(3, 4);
+        // The source shows its link as this cluster does.
+        settings.putAll(LinkSettings.of(metadata.image(), orders()));
+        sourceHasMirrored("failed-over", "8,9");
+
+        assertThat(keptOffsets()).containsExactly(8L, 0L);
+    }
+
+    private void sourceHasMirrored(String state, String endOffsets) {
+        settings.put("mirror.state", state);
+        settings.put("mirror.source.cluster.ids", FuzzedBroker.CLUSTER);
+        settings.put("mirror.source.topic.id", orders().toString());
+        settings.put("mirror.end.offsets", endOffsets);
+    }
+
+    private void end(long first, long second) {
+        context.change(new MirrorChange.Advance(orders(), TopicLink.State.STOPPING, List.of()));
+        context.change(new MirrorChange.Advance(orders(), TopicLink.State.FAILED_OVER, List.of(first, second)));
+    }
+
+    private TopicId orders() {
+        return metadata.image().topic("orders").orElseThrow().id();
+    }
+
+    private List<Long> keptOffsets() {
+        return ((TopicPlan.Reverse) plan()).keptOffsets();
+    }
+
+    private TopicPlan plan() {
+        return sync(SECOND).plans().get("orders");
+    }
+
+    private TopicSync sync(Mirror mirror) {
+        return new TopicSync(context, mirror, source, view);
+    }
+
+    private void offer(String name, TopicId id) {
+        topics.put(name, new SourceView.Topic(name, id, false, Collections.nCopies(2, new SourceView.Leader(1, 0))));
+    }
+
+    private CompletableFuture<CommandReply> submit(MetadataCommand command) {
+        return refusesTopics && command instanceof MetadataCommand.AlterMirror(MirrorChange.LinkNew link)
+                ? CompletableFuture.completedFuture(CommandReply.refused(
+                        ErrorCode.POLICY_VIOLATION,
+                        "no room for " + link.topic().name()))
+                : metadata.submit(command);
+    }
+
+    /** It only shows its topics and their settings. */
+    private SourceCluster source() {
+        return (SourceCluster) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SourceCluster.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "view" -> CompletableFuture.completedFuture(view);
+                    case "settings" -> CompletableFuture.completedFuture(allSettings());
+                    case "await" -> ((CompletableFuture<?>) arguments[0]).join();
+                    case "close" -> null;
+                    default -> throw new AssertionError(method.getName());
+                });
+    }
+
+    private Map<String, SourceCluster.Settings> allSettings() {
+        Map<String, SourceCluster.Settings> all = new HashMap<>();
+        topics.keySet().forEach(name -> all.put(name, new SourceCluster.Settings(settings, Set.of(), "")));
+        return all;
+    }
+
+    private static Mirror mirror(String name) {
+        return new Mirror(
+                name,
+                new Mirror.Source("source:9092", "", "source-id"),
+                new Mirror.Selection(List.of(), List.of(), List.of()),
+                0,
+                false,
+                Mirror.State.RUNNING);
+    }
+}
