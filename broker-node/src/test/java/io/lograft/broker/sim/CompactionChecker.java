@@ -68,6 +68,11 @@ final class CompactionChecker {
         compactedBelow.merge(partition, committed, Math::max);
     }
 
+    /** No replica has removed a record at this offset or above. */
+    long compactedBelow(PartitionId partition) {
+        return compactedBelow.getOrDefault(partition, 0L);
+    }
+
     /** Compares the records in a replica's files with those that were appended. */
     void verify(ReplicaWatch replica) {
         if (!cluster.compacts() || cluster.isOfCoordinators(replica.partition())) {
@@ -83,7 +88,7 @@ final class CompactionChecker {
         long committedEnd = cluster.checker().committedEnd(replica.partition());
         // A follower that is catching up may lack both an old value and the record that supersedes it. Whoever may
         // lead has all committed records, so it is never that far behind.
-        if (account.logEndOffset() >= compactedBelow.getOrDefault(replica.partition(), 0L)) {
+        if (account.logEndOffset() >= compactedBelow(replica.partition())) {
             requireSameTable(
                     replica,
                     lastOfEachKey(visible(replica, appended), committedEnd),

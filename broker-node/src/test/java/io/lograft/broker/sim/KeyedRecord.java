@@ -31,7 +31,7 @@ record KeyedRecord(long offset, String key, String value) {
         return of(batch.header().baseOffset(), batch.header().recordCount(), batch.payload());
     }
 
-    private static List<KeyedRecord> of(long baseOffset, int count, String payload) {
+    static List<KeyedRecord> of(long baseOffset, int count, String payload) {
         SplittableRandom random = new SplittableRandom(payload.hashCode());
         List<KeyedRecord> records = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -154,7 +154,25 @@ enum Mutation {
     /** The transaction of a producer that has died stays open. */
     TRANSACTIONS_NEVER_TIME_OUT(Invariant.NOTHING_HANGS, 40),
     /** A leader does not end a transaction whose marker an unclean election has taken. */
-    ORPHANS_NOT_ENDED(Invariant.NOTHING_HANGS, 100);
+    ORPHANS_NOT_ENDED(Invariant.NOTHING_HANGS, 100),
+
+    // ---- queues
+    /** The store confirms a write that only its leader has. */
+    QUEUE_STATE_NOT_AWAITED(Invariant.SETTLED_IS_FINAL, 40),
+    /** A worker whose lease has ended settles the record that another worker holds. */
+    LEASE_HOLDER_NOT_CHECKED(Invariant.ONE_WORKER, 40),
+    /** A worker of Kafka's protocol gets several records of a key at once. */
+    KAFKA_WORKER_TAKEN_FOR_NATIVE(Invariant.KEYS_IN_ORDER, 10),
+    /** The records that a worker returns behind a failed one count as accepted. */
+    UNTRIED_TAKEN_FOR_DONE(Invariant.DELIVERED_UNTIL_DONE, 20),
+    /** A retry has the queue's pause instead of the one that the worker has asked for. */
+    PAUSES_NOT_PASSED_ON(Invariant.NOTHING_EARLY, 10),
+    /** A record is delivered whatever its header says. */
+    DELAYS_IGNORED(Invariant.NOTHING_EARLY, 10),
+    /** A hundred records that wait stop the partition. */
+    SCAN_STOPS_AT_A_WINDOW(Invariant.NOTHING_HELD_UP, 20),
+    /** The dead-letter topic takes a letter that is sent again for a new one. */
+    DEAD_LETTER_SEQUENCES_NOT_CHECKED(Invariant.ONE_DEAD_LETTER, 40);
 
     private final Invariant breaks;
     private final int seedsMax;
@@ -203,6 +221,11 @@ enum Mutation {
         return this == MARKER_NUMBERS_IGNORED || this == CONNECTIONS_NOT_COMPARED || this == DOUBT_SAID_AS_ABORT;
     }
 
+    /** With key order, its runs would break another invariant first, or none. */
+    boolean concernsUnorderedQueues() {
+        return this == QUEUE_STATE_NOT_AWAITED || this == SCAN_STOPS_AT_A_WINDOW;
+    }
+
     SimWorkload workload() {
         if (this == FOLLOWER_SERVES_ITS_WHOLE_LOG) {
             return SimWorkload.FOLLOWER_READS;
@@ -214,6 +237,7 @@ enum Mutation {
             case C1, C2 -> SimWorkload.COMPACTED;
             case NO_ABORTED_READ, NO_LOST_WRITE, ALL_OR_NOTHING, FAILED_STAYS_FAILED, ZOMBIES_FENCED, NOTHING_HANGS ->
                 SimWorkload.TRANSACTIONS;
+            case DELIVERED_UNTIL_DONE, SETTLED_IS_FINAL, KEYS_IN_ORDER, ONE_WORKER, NOTHING_EARLY, NOTHING_HELD_UP, ONE_DEAD_LETTER -> SimWorkload.QUEUES;
             case null, default -> SimWorkload.PLAIN;
         };
     }

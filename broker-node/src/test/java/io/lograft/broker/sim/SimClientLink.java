@@ -24,6 +24,7 @@ final class SimClientLink {
     private SimProcess process;
 
     private long connection;
+    private double stayChance = 0.5;
 
     /**
      * A request at its broker.
@@ -44,6 +45,11 @@ final class SimClientLink {
         this.mishapChance = mishapChance;
     }
 
+    /** From now on the client looks for a new leader only after it has closed the connection, or waited in vain. */
+    void stayUntilClosed() {
+        stayChance = 1;
+    }
+
     void close() {
         process = null;
     }
@@ -60,7 +66,7 @@ final class SimClientLink {
 
     /** A client does not hear of an election at once, so it may stay with a deposed leader. */
     private void connect() {
-        if (process != null && process.isAlive() && !cluster.isHealed() && world.chance(0.5)) {
+        if (process != null && process.isAlive() && !cluster.isHealed() && world.chance(stayChance)) {
             return;
         }
         SimProcess leader = cluster.process(
@@ -71,7 +77,7 @@ final class SimClientLink {
                                 .orElse(-1));
         if (leader != process) {
             process = leader;
-            connection = leader == null ? 0 : leader.transactions().accept();
+            connection = leader == null ? 0 : leader.accept();
         }
     }
 

@@ -74,11 +74,14 @@ final class SimCluster {
     private final boolean hasGroups;
     private Optional<SimBrokerGroups> groups = Optional.empty();
     private final Optional<SimTransactions> transactions;
+    private final Optional<SimQueues> queues;
     private Optional<SimOperator> operator = Optional.empty();
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
     private boolean isHealed;
     private long followerBatches;
+    private long clockAheadMsMin;
+    private long clockAheadMsMax;
 
     SimCluster(long seed, Mutation mutation, boolean traced) {
         this(seed, mutation.workload(), mutation, traced);
@@ -112,7 +115,7 @@ final class SimCluster {
         }
         this.quorum = new SimQuorum(this);
         this.changesSettings = mutation == Mutation.NONE
-                ? seed % RUNS_PER_CHANGES == 1 && !hasTransactions()
+                ? seed % RUNS_PER_CHANGES == 1 && !workload.hasCoordinators()
                 : mutation.concernsSettings();
         this.hasNames = isPlain ? seed % RUNS_PER_NAMES == 2 && !losesTails : mutation.concernsNames();
         this.hasGroups = isPlain ? seed % RUNS_PER_GROUPS == 0 : mutation.concernsGroups();
@@ -120,6 +123,7 @@ final class SimCluster {
                 ? new CleanupConfig(world.chance(0.3), true, retention, eagerCompaction())
                 : new CleanupConfig(true, false, retention, CompactionConfig.DEFAULTS);
         this.transactions = hasTransactions() ? Optional.of(new SimTransactions(this)) : Optional.empty();
+this.queues = workload.hasQueue() ? Optional.of(new SimQueues(this)) : Optional.empty();
     }
 
     /** Tombstones expire sooner than most faults end, so followers miss them. */
@@ -137,7 +141,9 @@ final class SimCluster {
 
         await("the brokers to start", () -> liveBrokers() == machines.size());
         transactions.ifPresent(this::prepare);
+queues.ifPresent(some -> await("the queue to be created", some::create));
         await("the topic to be made", this::makeTopic);
+queues.ifPresent(SimQueues::supervise);
         transactions.ifPresent(SimTransactions::begin);
         long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
         if (hasGroups) {
@@ -154,6 +160,7 @@ final class SimCluster {
         awaitRest();
         groups.ifPresent(this::requireProgress);
         transactions.ifPresent(this::requireProgress);
+queues.ifPresent(this::drain);
         machines.forEach(machine -> machine.process().replicas().forEach(ReplicaWatch::verify));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
@@ -215,6 +222,10 @@ final class SimCluster {
     boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal) {
         Map<String, String> settings =
                 isInternal ? Map.of(SettingTable.CLEANUP_POLICY.topicKey(), SettingTable.COMPACT) : Map.of();
+        return createTopic(id, name, partitionCount, isInternal, settings);
+    }
+
+    boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal, Map<String, String> settings) {
         return quorum.administer(new MetadataCommand.CreateTopic(
                         id,
                         name,
@@ -327,7 +338,34 @@ final class SimCluster {
     }
 
     private List<PartitionId> internalPartitions() {
-        return transactions.map(SimTransactions::partitions).orElse(List.of());
+        return transactions.map(SimTransactions::partitions).or(() -> queues.map(SimQueues::partitions)).orElse(List.of());
+    }
+
+    // ---- queues
+
+    private void drain(SimQueues some) {
+        some.mend();
+        awaitRest();
+        some.verifyAtRest();
+    }
+
+    Optional<SimQueues> queues() {
+        return queues;
+    }
+
+    void clockJumped(long aheadMs) {
+        clockAheadMsMin = Math.min(clockAheadMsMin, aheadMs);
+        clockAheadMsMax = Math.max(clockAheadMsMax, aheadMs);
+    }
+
+    /** The time of a clock that is as far behind as any has been. */
+    long earliestWallMs() {
+        return SimMachine.rightTimeMs(world) + clockAheadMsMin;
+    }
+
+    /** No clock has shown a later time than this. */
+    long latestWallMs() {
+        return SimMachine.rightTimeMs(world) + clockAheadMsMax;
     }
 
     // ---- the end
@@ -344,6 +382,7 @@ final class SimCluster {
         namedProducers.forEach(SimNamedProducer::stop);
         groups.ifPresent(some -> some.clients().heal());
         transactions.ifPresent(SimTransactions::stop);
+queues.ifPresent(SimQueues::heal);
         operator.ifPresent(SimOperator::end);
         for (SimMachine machine : machines) {
             machine.healDisk();
@@ -360,13 +399,12 @@ final class SimCluster {
         while (true) {
             world.runUntil(world.nowMs() + 500);
             String unrest = unrest();
-            Optional<String> hanging =
-                    unrest == null ? transactions.flatMap(SimTransactions::unrest) : Optional.empty();
+            Optional<SimulationFailure> hanging = unrest == null ? hanging() : Optional.empty();
             if (unrest == null && hanging.isEmpty()) {
                 return;
             }
             if (world.nowMs() >= limitMs) {
-                throw hanging.map(Invariant.NOTHING_HANGS::broken)
+                throw hanging
                         .orElseGet(() ->
                                 new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest));
             }
@@ -379,6 +417,10 @@ final class SimCluster {
             machines.forEach(SimMachine::healDisk);
             network.healAll();
         }
+    }
+
+    private Optional<SimulationFailure> hanging() {
+        return transactions.flatMap(SimTransactions::unrest).map(Invariant.NOTHING_HANGS::broken).or(() -> queues.flatMap(SimQueues::unrest));
     }
 
     private String unrest() {
@@ -428,6 +470,10 @@ final class SimCluster {
 
     SimChecker checker() {
         return checker;
+    }
+
+    SimWorkload workload() {
+        return workload;
     }
 
     Mutation mutation() {

@@ -64,8 +64,8 @@ final class SimFaults {
         this.cluster = cluster;
         this.world = cluster.world();
         this.endMs = endMs;
-        // A transaction needs several partitions at once, so under the usual rate of faults few would end.
-        this.pauseMaxMs = world.between(100, 1_500) * (cluster.hasTransactions() ? 3 : 1);
+        // A transaction or a queue needs several partitions at once, so at the usual rate of faults little would end.
+        this.pauseMaxMs = world.between(100, 1_500) * (cluster.workload().hasCoordinators() ? 3 : 1);
         for (Fault fault : Fault.values()) {
             if (fault != Fault.CHANGE_SETTINGS && world.chance(0.5) && isOfThisRun(fault)) {
                 for (int weight = world.between(1, 4); weight > 0; weight--) {
@@ -88,7 +88,8 @@ final class SimFaults {
     private static List<Fault> revealing(Mutation mutation) {
         List<Fault> needed = switch (mutation) {
             case REGISTRATION_RECORDED_TOO_EARLY -> List.of(Fault.OLD_COPY, Fault.CRASH, Fault.SLOW_QUORUM);
-            case FSYNC_SKIPPED -> List.of(Fault.POWER_CUT);
+            case DEAD_LETTER_SEQUENCES_NOT_CHECKED -> List.of(Fault.CRASH);
+ case FSYNC_SKIPPED -> List.of(Fault.POWER_CUT);
             case FAILED_APPEND_IGNORED -> List.of(Fault.DISK_FULL);
             case COMMIT_SAID_TOO_EARLY -> List.of(Fault.CHANGE_SETTINGS, Fault.SLOW_FSYNC, Fault.POWER_CUT_OF_ALL);
             case LOSSES_SENT_ONCE -> List.of(Fault.WIPE, Fault.CHANGE_CONTROLLER, Fault.SLOW_QUORUM);
@@ -97,7 +98,7 @@ final class SimFaults {
             case DAMAGE_NOT_TOLD, REPLACED_WITHIN_A_REGISTRATION -> List.of(Fault.DAMAGE_IS_READ);
             case LOG_START_NOT_RECORDED -> List.of(Fault.DELETE_RECORDS, Fault.CRASH);
             case EXPIRED_TOMBSTONES_FORGOTTEN -> List.of(Fault.PAUSE);
-            case DECISIONS_NOT_AWAITED -> List.of(Fault.POWER_CUT, Fault.ISOLATE);
+            case DECISIONS_NOT_AWAITED, QUEUE_STATE_NOT_AWAITED -> List.of(Fault.POWER_CUT, Fault.ISOLATE);
             case ORPHANS_NOT_ENDED -> List.of(Fault.POWER_CUT_OF_ALL);
             case TOPIC_ID_NOT_CHECKED -> List.of(Fault.TOPIC_ANEW);
             default -> List.of();

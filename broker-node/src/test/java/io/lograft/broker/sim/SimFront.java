@@ -47,6 +47,7 @@ final class SimFront {
     private final SimCluster cluster;
     private final SimProcess process;
     private final ProduceIntake.Environment intakes;
+    private final LeaderOffsets offsets;
     private final PartitionReader reader;
     private final ReadBuffers buffers = ReadBuffers.onHeap();
 
@@ -71,8 +72,21 @@ final class SimFront {
                         .core()
                         .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
         ReadSource source = new MistakenSource(cluster.mutation());
+        offsets = new LeaderOffsets(registry, leaderships, barrier, Runnable::run);
         reader = new PartitionReader(
-                registry, leaderships, judge, new LeaderOffsets(registry, leaderships, barrier, Runnable::run), source);
+                registry, leaderships, judge, offsets, source);
+    }
+
+    ProduceIntake.Environment intakes() {
+        return intakes;
+    }
+
+    LeaderOffsets offsets() {
+        return offsets;
+    }
+
+    PartitionReader reader() {
+        return reader;
     }
 
     /** A batch with acks=all arrives. It has an intake of its own, as the simulator has no connections of clients. */

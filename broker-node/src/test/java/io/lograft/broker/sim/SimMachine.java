@@ -183,5 +183,6 @@ final class SimMachine {
 
     void jumpClock(long byMs) {
         clockAheadMs += byMs;
+        cluster.clockJumped(clockAheadMs);
     }
 }

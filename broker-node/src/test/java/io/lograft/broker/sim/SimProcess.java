@@ -54,6 +54,7 @@ final class SimProcess implements SimThreads.Processor {
     private final ClusterMember member;
     private final SimFront front;
     private final Optional<SimTransactionHost> transactions;
+    private final Optional<SimQueueHost> queues;
     private final Executor requests;
     private final SimVoter voter;
     private final SimulatedController controller;
@@ -63,6 +64,7 @@ final class SimProcess implements SimThreads.Processor {
     private boolean isStopping;
     private Throwable fatal;
     private long resumeAtMs;
+    private long lastConnection;
 
     SimProcess(SimCluster cluster, SimMachine machine) throws IOException {
         this.cluster = cluster;
@@ -87,6 +89,7 @@ final class SimProcess implements SimThreads.Processor {
         front = new SimFront(cluster, this);
         transactions =
                 cluster.hasTransactions() ? Optional.of(new SimTransactionHost(cluster, this)) : Optional.empty();
+        queues = cluster.queues().map(run -> new SimQueueHost(cluster, this));
         requests = threads.workers("requests", 2);
         voter = new SimVoter(cluster.quorum(), this);
         controller = new SimulatedController(
@@ -96,7 +99,7 @@ final class SimProcess implements SimThreads.Processor {
                 id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
         services = Stream.concat(
                         Stream.of(controller.service(), member.followers()),
-                        transactions.stream().map(SimTransactionHost::peerService))
+                        Stream.concat(transactions.stream().map(SimTransactionHost::peerService), queues.stream().map(SimQueueHost::peerService)))
                 .map(BindableService::bindService)
                 .toList();
         watch.begin();
@@ -184,6 +187,11 @@ final class SimProcess implements SimThreads.Processor {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The number of a client's new connection. */
+    long accept() {
+        return ++lastConnection;
     }
 
     /** Runs a client's request, unless the process ends before. */
@@ -285,6 +293,11 @@ final class SimProcess implements SimThreads.Processor {
     /** Only in runs with transactions. */
     SimTransactionHost transactions() {
         return transactions.orElseThrow();
+    }
+
+    /** Only in runs with a queue. */
+    SimQueueHost queues() {
+        return queues.orElseThrow();
     }
 
     SimVoter voter() {

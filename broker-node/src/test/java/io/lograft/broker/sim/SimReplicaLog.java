@@ -85,14 +85,21 @@ final class SimReplicaLog {
     /** The records that are left in the files, from the log start on. */
     List<KeyedRecord> keyedRecords() {
         List<KeyedRecord> records = new ArrayList<>();
+        bytes().forEach(bytes -> records.addAll(KeyedRecord.decode(bytes)));
+        records.removeIf(record -> record.offset() < log.logStartOffset());
+        return records;
+    }
+
+    /** The batches in the files, from the log start on. */
+    List<ByteBuffer> bytes() {
+        List<ByteBuffer> read = new ArrayList<>();
         long offset = log.logStartOffset();
         while (offset < log.logEndOffset()) {
             ByteBuffer bytes = bytes(log, offset, READ_BYTES);
-            records.addAll(KeyedRecord.decode(bytes));
+            read.add(bytes);
             offset = SimBatch.decode(bytes).getLast().header().nextOffset();
         }
-        records.removeIf(record -> record.offset() < log.logStartOffset());
-        return records;
+        return read;
     }
 
     private static ByteBuffer bytes(PartitionLog log, long offset, int maxBytes) {

@@ -48,7 +48,6 @@ final class SimTransactionHost {
     private final TransactionCoordinators coordinators;
     private final TransactionCoordination transactions;
     private final GroupCoordination groups;
-    private long lastConnection;
 
     SimTransactionHost(SimCluster cluster, SimProcess process) {
         this.cluster = cluster;
@@ -123,11 +122,6 @@ final class SimTransactionHost {
 
     BindableService peerService() {
         return coordinators.peerService();
-    }
-
-    /** The number of a new connection. */
-    long accept() {
-        return ++lastConnection;
     }
 
     // ---- producers

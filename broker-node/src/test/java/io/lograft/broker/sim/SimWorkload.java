@@ -13,17 +13,30 @@ enum SimWorkload {
     /** As {@link #PLAIN}, with consumers that also read from followers. */
     FOLLOWER_READS,
     /** As {@link #COMPACTED_TRANSACTIONS}, with consumers that also read from followers. */
-    FOLLOWER_TRANSACTIONS;
+    FOLLOWER_TRANSACTIONS,
+    /** Records with keys and delays, for the workers of a queue. */
+    QUEUES,
+    /** The same in a compacted topic. The queue's state is compacted too. */
+    COMPACTED_QUEUES;
 
     boolean readsFromFollowers() {
         return this == FOLLOWER_READS || this == FOLLOWER_TRANSACTIONS;
     }
 
     boolean compacts() {
-        return this == COMPACTED || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
+        return this == COMPACTED || this == COMPACTED_QUEUES || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
     }
 
     boolean hasTransactions() {
         return this == TRANSACTIONS || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
+    }
+
+    boolean hasQueue() {
+        return this == QUEUES || this == COMPACTED_QUEUES;
+    }
+
+    /** True if the clients' work needs internal topics besides their own partition. */
+    boolean hasCoordinators() {
+        return hasTransactions() || hasQueue();
     }
 }

@@ -22,6 +22,8 @@ class SimulationTest {
     private static final int FIXED_COMPACTED_TRANSACTION_SEEDS = TestSize.of(2, 30);
     private static final int FIXED_FOLLOWER_SEEDS = TestSize.of(5, 60);
     private static final int FIXED_FOLLOWER_TRANSACTION_SEEDS = TestSize.of(1, 20);
+    private static final int FIXED_QUEUE_SEEDS = TestSize.of(3, 60);
+    private static final int FIXED_COMPACTED_QUEUE_SEEDS = TestSize.of(2, 30);
 
     @Test
     void noSeedBreaksAPromise() {
@@ -51,6 +53,26 @@ class SimulationTest {
     @Test
     void noSeedBreaksAPromiseOfTransactionsToReadersOfFollowers() {
         run(SimWorkload.FOLLOWER_TRANSACTIONS, FIXED_FOLLOWER_TRANSACTION_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfAQueue() {
+        run(SimWorkload.QUEUES, FIXED_QUEUE_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfAQueueOnACompactedTopic() {
+        run(SimWorkload.COMPACTED_QUEUES, FIXED_COMPACTED_QUEUE_SEEDS);
+    }
+
+    @Test
+    void aQueueFinishesAndBuriesRecordsTheSameWayEveryTime() {
+        SimCluster cluster = new SimCluster(1, SimWorkload.QUEUES, Mutation.NONE, false);
+
+        assertThat(cluster.run()).isEqualTo(new SimCluster(1, SimWorkload.QUEUES, Mutation.NONE, true).run());
+        QueueChecker checker = cluster.queues().orElseThrow().checker();
+        assertThat(checker.confirmedCount()).isGreaterThan(50);
+        assertThat(checker.deadLetterCount()).isPositive();
     }
 
     @Test

@@ -8,9 +8,8 @@ import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.model.InternalTopic;
 import io.lograft.record.TransactionMarker.Outcome;
-import java.util.Optional;
 
-/** The deliberate mistakes about transactions that are planted in the events and the log of a replica. */
+/** The deliberate mistakes about transactions and other coordinators that are planted in the events and the log of a replica. */
 final class TransactionMistakes {
     private TransactionMistakes() {}
 
@@ -30,9 +29,9 @@ final class TransactionMistakes {
                         ReplicaEvent.CoordinatorAnswered(ReplicaEffect.AskOutcome asked, TransactionReply any)) {
             return new ReplicaEvent.CoordinatorAnswered(asked, new TransactionReply.Held("any"));
         }
-        if (mutation == Mutation.DECISIONS_NOT_AWAITED
+        if ((mutation == Mutation.DECISIONS_NOT_AWAITED || mutation == Mutation.QUEUE_STATE_NOT_AWAITED)
                 && event instanceof ReplicaEvent.Produced write
-                && replica.runtime().internalTopic().equals(Optional.of(InternalTopic.TRANSACTIONS))) {
+                && replica.runtime().internalTopic().filter(topic -> topic != InternalTopic.OFFSETS).isPresent()) {
             return new ReplicaEvent.Produced(
                     write.requestId(),
                     write.header(),

@@ -66,6 +66,24 @@ public enum Invariant {
     /** After the faults no transaction stays open, no offset stays pending, and all producers and readers go on. */
     NOTHING_HANGS,
 
+    // ---- queues
+    /** Each record is delivered until it is accepted, dead, compacted or counted as expired. */
+    DELIVERED_UNTIL_DONE,
+    /** A confirmed acceptance or rejection is final, and a confirmed retry stays counted. */
+    SETTLED_IS_FINAL,
+    /** The records of a key begin in order, and only a worker that can keep their order gets several at once. */
+    KEYS_IN_ORDER,
+    /** A leader gives neither a record nor its key to a worker while another lease on it holds. */
+    ONE_WORKER,
+    /** No record is delivered before its delay or its pause has ended. */
+    NOTHING_EARLY,
+    /** While one key fails, all other keys are finished. */
+    NOTHING_HELD_UP,
+    /** A dead record has one dead letter, with its key, value and headers. */
+    ONE_DEAD_LETTER,
+    /** At rest no record of a queue is open. */
+    NOTHING_OPEN,
+
     /** A check in the product's own code holds. */
     SELF_CHECK;
 
