@@ -13,12 +13,8 @@ import io.lograft.model.Isolation;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A partition's log for its queue. It keeps the batches that were read last, so that a batch is read and decoded once
@@ -33,40 +29,17 @@ final class CachedLog implements QueueLog {
     private static final int SINGLE_READ_BYTES = 16 << 10;
 
     private static final int CACHED_BYTES_MAX = 8 << 20;
-    private static final int ENTRY_BYTES = 256;
-    private static final int DECODED_RECORD_BYTES = 20;
     private static final long AGAIN_AFTER_MS = 1_000;
     private static final long IDLE_MS = 2_000;
     private static final ReadBuffers BUFFERS = ReadBuffers.unpooled();
-
-    /** No record lies between {@code from} and the batch. */
-    private record Entry(long from, QueueBatch batch) {
-        long lastOffset() {
-            return batch.header().lastOffset();
-        }
-
-        long sizeBytes() {
-            return ENTRY_BYTES
-                    + batch.header().sizeBytes()
-                    + (long) DECODED_RECORD_BYTES * batch.header().recordCount();
-        }
-    }
 
     private final QueueContext context;
     private final PartitionRuntime partition;
     private final int leaderEpoch;
     private final EventLoop loop;
     private final Runnable wake;
-    private final NavigableMap<Long, Entry> byLastOffset = new TreeMap<>();
-
-    /**
-     * The one that was read first goes first, however often it is used. The batches of a read share one buffer, so a batch
-     * that stayed for its retries would keep far more memory than is counted for it.
-     */
-    private final LinkedHashMap<Long, Entry> byAge = new LinkedHashMap<>();
-
+    private final BatchCache cache;
     private Isolation isolation = Isolation.UNCOMMITTED;
-    private long cachedBytes;
     private boolean isUsed;
     private long usedAtMs;
 
@@ -84,6 +57,7 @@ final class CachedLog implements QueueLog {
         this.leaderEpoch = leaderEpoch;
         this.loop = loop;
         this.wake = wake;
+        this.cache = new BatchCache(context.memory()::countCached);
     }
 
     @Override
@@ -111,18 +85,10 @@ final class CachedLog implements QueueLog {
             return Optional.empty();
         }
         isUsed = true;
-        return cached(offset).or(() -> {
+        return cache.find(offset).or(() -> {
             read(offset);
-            return cached(offset);
+            return cache.find(offset);
         });
-    }
-
-    private Optional<QueueBatch> cached(long offset) {
-        Map.Entry<Long, Entry> found = byLastOffset.ceilingEntry(offset);
-        if (found == null || found.getValue().from() > offset) {
-            return Optional.empty();
-        }
-        return Optional.of(found.getValue().batch());
     }
 
     private void read(long offset) {
@@ -130,7 +96,7 @@ final class CachedLog implements QueueLog {
         if (isResting || (preparing != null && preparingOffset == offset)) {
             return;
         }
-        int bytes = byLastOffset.containsKey(offset - 1) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
+        int bytes = cache.hasBatchEndingAt(offset - 1) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         ReadStart start = new ReadStart(offset, leaderEpoch, -1, ReadStart.Style.REQUEST, isolation);
         ReadCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
         List<ByteBuffer> slices = List.of();
@@ -172,33 +138,15 @@ final class CachedLog implements QueueLog {
     }
 
     private void keep(long offset, ReadCursor.Batches batches) {
-        evictTo(context.memory().isCacheFull() ? SEQUENTIAL_READ_BYTES : CACHED_BYTES_MAX);
+        cache.evictTo(context.memory().isCacheFull() ? SEQUENTIAL_READ_BYTES : CACHED_BYTES_MAX);
         long from = offset;
         for (ByteBuffer slice : batches.slices()) {
             for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
                 RecordBatch batch = reader.batch();
-                Entry entry = new Entry(
-                        Math.min(from, batch.baseOffset()),
-                        batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
-                Entry replaced = byLastOffset.put(entry.lastOffset(), entry);
-                byAge.putLast(entry.lastOffset(), entry);
-                count(entry.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes()));
+cache.put(from, batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
                 from = batch.nextOffset();
             }
         }
-    }
-
-    private void evictTo(long bytes) {
-        while (cachedBytes > bytes) {
-            Entry oldest = byAge.pollFirstEntry().getValue();
-            byLastOffset.remove(oldest.lastOffset());
-            count(-oldest.sizeBytes());
-        }
-    }
-
-    private void count(long changeBytes) {
-        cachedBytes += changeBytes;
-        context.memory().countCached(changeBytes);
     }
 
     /** Gives back the memory of a log that is not read. Also gives up a read that has waited for long, so that it is tried again. */
@@ -207,7 +155,7 @@ final class CachedLog implements QueueLog {
             isUsed = false;
             usedAtMs = nowMs;
         } else if (nowMs - usedAtMs >= IDLE_MS) {
-            evictTo(0);
+            cache.evictTo(0);
         }
         if (preparing != null && nowMs - preparingSinceMs >= AGAIN_AFTER_MS) {
             stopPreparing();
@@ -221,6 +169,6 @@ final class CachedLog implements QueueLog {
 
     void close() {
         stopPreparing();
-        evictTo(0);
+        cache.evictTo(0);
     }
 }
