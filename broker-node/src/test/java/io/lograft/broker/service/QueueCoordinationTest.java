@@ -205,6 +205,50 @@ final class QueueCoordinationTest {
     }
 
     @Test
+    void aLeaderThatIsCutOffFromTheStoreStopsLeasingWithinASecond() {
+        produce("a");
+        produce("b");
+        take(worker("one"));
+        cluster.silent.add(storeBroker);
+        cluster.pass(1_000);
+
+        CompletableFuture<List<Acquired>> waiting = fetch(worker("two"));
+        cluster.pass(2_000);
+
+        assertThat(waiting).isNotDone();
+        cluster.silent.clear();
+        assertThat(cluster.await(waiting).getFirst().spans()).containsExactly(new LeasedSpan(1, 1, 1));
+    }
+
+    @Test
+    void aCallThatDoesNotWaitGetsTheRecordOfAQueueThatWasIdle() {
+        run(partition, new QueueCommand.Start());
+        cluster.pass(5_000);
+        produce("a");
+
+        List<Acquired> answer = cluster.await(worker("one").acquire(new Demand(List.of(partition), 1, 1 << 20, true, 0)));
+
+        assertThat(answer.getFirst().spans()).containsExactly(new LeasedSpan(0, 0, 1));
+    }
+
+    @Test
+    void aNewLeaderConfirmsNothingWhileTheFormerOneMayStillLease() {
+        produce("a");
+        take(worker("one"));
+        // The load of a describe and a restart look to the store like a takeover whose answer was lost.
+        cluster.restartAll();
+        status();
+        cluster.restartAll();
+        status();
+
+        CompletableFuture<Settled> settled = worker("one").settle(partition, List.of(new Settlement(0, 0, Settlement.Kind.ACCEPT)));
+        cluster.pass(500);
+
+        assertThat(settled).isNotDone();
+        assertThat(cluster.await(settled)).isEqualTo(Settled.OK);
+    }
+
+    @Test
     void anAcceptanceIsNotConfirmedWhileTheStoreIsSilent() {
         produce("a");
         QueueWorker worker = worker("one");

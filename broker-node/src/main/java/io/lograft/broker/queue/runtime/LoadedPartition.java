@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
@@ -15,12 +16,13 @@ import java.util.stream.Stream;
  * <p>Owned by: the queue's loop.
  */
 final class LoadedPartition {
-    /** How long a new leader leases nothing, so that workers can reclaim what they hold. */
-    private static final long RECLAIM_MS = 1_000;
+    /** How long a new leader leases nothing: workers reclaim what they hold, and the former leader may still lease. */
+    private static final long RECLAIM_MS = StateWriter.PROOF_MS;
 
     final QueuePartition core;
     final StateWriter writer;
     private final PartitionRuntime partition;
+    private final EventLoop loop;
     private final QueueMemory memory;
     private final CachedLog log;
     private final DeadLetterWriter deadLetters;
@@ -39,6 +41,7 @@ final class LoadedPartition {
             Runnable wake,
             Consumer<String> fenced) {
         partition = leadership.partition;
+        loop = leadership.loop;
         memory = leadership.context.memory();
         log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);
         core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
@@ -55,6 +58,16 @@ final class LoadedPartition {
             leasesFromMs = time.nowMs() + RECLAIM_MS;
         }
         return time.nowMs() < leasesFromMs;
+    }
+
+    /** Runs the step once no former leader can lease any more, also if this leadership ends before. */
+    void afterFormerLeaders(Runnable step) {
+        long inMs = leasesFromMs - loop.clock().nowMs();
+        if (inMs > 0) {
+            loop.schedule(inMs, step);
+        } else {
+            step.run();
+        }
     }
 
     /** Brings the core up to date, before anything is asked of it. */

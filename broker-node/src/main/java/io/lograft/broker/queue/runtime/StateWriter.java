@@ -18,9 +18,15 @@ import java.util.function.Consumer;
  * Stores the changes of a queue's partition, one write at a time, and holds the answers that wait for them. A write whose
  * outcome is not known is sent again as it is.
  *
+ * <p>A write that the store takes also proves that no later leader had loaded the state when the write began. Without a
+ * recent proof, a leader that is paused or cut off would lease records that its successor has finished.
+ *
  * <p>Owned by: the queue's loop.
  */
 final class StateWriter {
+    /** How long a proof holds, from the beginning of its write. A new leader waits as long after its load. */
+    static final long PROOF_MS = 1_000;
+
     private static final long AGAIN_AFTER_MS = 100;
     private static final long ANSWER_WITHIN_MS = 5_000;
 
@@ -38,6 +44,8 @@ final class StateWriter {
     private long writeCount;
     private boolean isWriting;
     private long begunAtMs;
+    private long provenUntilMs = Long.MIN_VALUE;
+    private boolean isProofWanted;
     private String failure = "";
 
     StateWriter(
@@ -65,11 +73,22 @@ final class StateWriter {
         }
     }
 
+    /** True if no later leader can have leased or confirmed anything yet. */
+    boolean isProven(long nowMs) {
+        return nowMs < provenUntilMs;
+    }
+
+    /** Asks for a write, even if nothing has changed. */
+    void prove() {
+        isProofWanted = true;
+    }
+
     void flush(long nowMs) {
         while (!waiting.isEmpty() && waiting.peek().deadlineMs() <= nowMs) {
             waiting.poll().answer().accept(ErrorCode.REQUEST_TIMED_OUT, obstacle(nowMs));
         }
-        if (!isWriting && (core.isWriteUrgent() || (core.hasChanges() && nowMs - begunAtMs >= LAZY_MS))) {
+        boolean isLazyDue = core.hasChanges() && nowMs - begunAtMs >= LAZY_MS;
+        if (!isWriting && (core.isWriteUrgent() || isProofWanted || isLazyDue)) {
             isWriting = true;
             begunAtMs = nowMs;
             StateWrite write = core.beginWrite();
@@ -101,6 +120,8 @@ final class StateWriter {
 
     private void stored(StateWrite write) {
         isWriting = false;
+        isProofWanted = false;
+        provenUntilMs = begunAtMs + PROOF_MS;
         core.stored(write);
         while (!waiting.isEmpty() && core.isStored(waiting.peek().change())) {
             waiting.poll().answer().accept(ErrorCode.NONE, "");

@@ -34,6 +34,9 @@ final class WaitingWorkers {
         final CompletableFuture<List<Acquired>> answer;
         EventLoop.Timer timer;
 
+        /** There are records for it, once the leader has proved that it still leads. */
+        boolean awaitsProof;
+
         Wait(WorkerSession worker, Demand demand, CompletableFuture<List<Acquired>> answer) {
             this.worker = worker;
             this.demand = demand;
@@ -92,11 +95,13 @@ final class WaitingWorkers {
         told.values().removeIf(untilMs -> untilMs <= time.nowMs());
         for (Wait wait : List.copyOf(waits.values())) {
             List<Acquired> answer = wait.worker.isClosed() ? List.of() : gather(wait, time);
-            if (!answer.isEmpty() || wait.demand.waitMs() <= 0) {
+            // A call that does not wait for records still waits for a proof, or it would find a queue empty that is not.
+            long waitMs = wait.demand.waitMs() <= 0 && wait.awaitsProof ? StateWriter.PROOF_MS : wait.demand.waitMs();
+            if (!answer.isEmpty() || waitMs <= 0) {
                 waits.remove(wait.worker);
                 finish(wait, answer);
             } else if (wait.timer == null) {
-                wait.timer = loop.schedule(Math.min(wait.demand.waitMs(), Integer.MAX_VALUE), () -> end(wait.worker));
+                wait.timer = loop.schedule(Math.min(waitMs, Integer.MAX_VALUE), () -> end(wait.worker));
             }
         }
         return told.isEmpty() ? Long.MAX_VALUE : told.firstEntry().getValue() - time.nowMs();
@@ -107,6 +112,7 @@ final class WaitingWorkers {
         List<Acquired> answer = new ArrayList<>();
         int records = 0;
         long bytes = 0;
+        wait.awaitsProof = false;
         // Each call begins at another partition, so that a busy one does not starve the rest.
         int first = wait.worker.nextTurn();
         for (int i = 0; i < demand.partitions().size(); i++) {
@@ -116,7 +122,9 @@ final class WaitingWorkers {
             if (loaded == null) {
                 continue;
             }
-            if (demand.recordsMax() == 0) {
+            if (!loaded.writer.isProven(time.nowMs())) {
+                wait.awaitsProof |= proveForWork(id, loaded, time);
+            } else if (demand.recordsMax() == 0) {
                 notice(id, loaded, time, answer);
             } else if (records < demand.recordsMax() && (records == 0 || bytes < demand.bytesMax())) {
                 Allowance allowance = new Allowance(
@@ -172,6 +180,16 @@ final class WaitingWorkers {
                 .current()
                 .filter(loaded -> !loaded.awaitsReclaims(time))
                 .orElse(null);
+    }
+
+    /** Returns false if there is no work, so that an idle queue writes nothing. */
+    private boolean proveForWork(PartitionId id, LoadedPartition loaded, QueueTime time) {
+        if (loaded.core.available(1, time) == 0) {
+            noteEmpty(id, loaded, true);
+            return false;
+        }
+        loaded.writer.prove();
+        return true;
     }
 
     private void notice(PartitionId id, LoadedPartition loaded, QueueTime time, List<Acquired> answer) {

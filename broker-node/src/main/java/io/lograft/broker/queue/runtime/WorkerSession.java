@@ -13,6 +13,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -63,7 +64,8 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
 
     @Override
     public CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements) {
-        return change(partition, (loaded, time) -> {
+        // A confirmation is final, so it must not leave while a former leader may still deliver the record.
+        return change(partition, LoadedPartition::afterFormerLeaders, (loaded, time) -> {
             // The same broker may lead in a new epoch, and then the worker has had no cause to reclaim.
             if (kind() == WorkerKind.NATIVE && loaded.awaitsReclaims(time) && !isClosed) {
                 List<OffsetSpan> spans = settlements.stream()
@@ -79,12 +81,13 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
     public CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets) {
         return change(
                 partition,
+                (loaded, confirm) -> confirm.run(),
                 (loaded, time) ->
                         isClosed ? new Settled(ErrorCode.NONE, "", offsets) : loaded.core.reclaim(this, offsets, time));
     }
 
     private CompletableFuture<Settled> change(
-            PartitionId partition, BiFunction<LoadedPartition, QueueTime, Settled> call) {
+            PartitionId partition, BiConsumer<LoadedPartition, Runnable> timing, BiFunction<LoadedPartition, QueueTime, Settled> call) {
         CompletableFuture<Settled> answer = new CompletableFuture<>();
         onLoop.accept(queue -> queue.withState(
                 partition,
@@ -94,8 +97,8 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
                     if (settled.error() != ErrorCode.NONE) {
                         answer.complete(settled);
                     } else {
-                        loaded.writer.whenStored((code, message) ->
-                                answer.complete(code == ErrorCode.NONE ? settled : Settled.refused(code, message)));
+loaded.writer.whenStored((code, message) -> timing.accept(loaded, () ->
+                                answer.complete(code == ErrorCode.NONE ? settled : Settled.refused(code, message))));
                     }
                 },
                 why -> answer.complete(Settled.refused(

@@ -119,8 +119,16 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         turn.append(List.of(change(key, head.toByteString())));
         return pages(key, head, 0)
                 .setHead(head)
-                .setFormerLeaderEpoch(former.orElse(head).getLeaderEpoch())
+                .setFormerLeaderEpoch(formerLeaderEpoch(former.orElse(head), load))
                 .build();
+    }
+
+    /** -1 if it is not known: the leader repeats a load whose answer was lost, and that load has replaced the epoch. */
+    private static int formerLeaderEpoch(QueueHeadValue former, QueueLoad load) {
+        boolean isRepeated = former.getLeaderEpoch() == load.getLeaderEpoch()
+                && former.getWriteCount() == 0
+                && former.getFence() != former.getIncarnation();
+        return isRepeated ? -1 : former.getLeaderEpoch();
     }
 
     private AskAboutQueueResponse readPages(QueueLogKey key, QueuePagesRead read) {

@@ -128,6 +128,18 @@ final class QueueStateShardTest {
     }
 
     @Test
+    void aLeaderThatRepeatsItsLoadStillLearnsThatItHasTakenOver() {
+        write(load(1), 1, 0, STATE);
+        load(2);
+
+        AskAboutQueueResponse repeated = load(2);
+
+        assertThat(repeated.getFormerLeaderEpoch()).isNotEqualTo(2);
+        write(repeated, 1, 0, STATE);
+        assertThat(load(2).getFormerLeaderEpoch()).isEqualTo(2);
+    }
+
+    @Test
     void aDeposedLeaderNeitherWritesNorLoadsNorResets() throws IOException {
         AskAboutQueueResponse deposed = load(1);
         assertThat(load(2).getFormerLeaderEpoch()).isEqualTo(1);
