@@ -15,7 +15,7 @@
 #   make proto-lint       style of the .proto files, and whether they break what was released (proto/buf/lint says more)
 #   make conformance      the simple API in Python, Node.js, Go and C++, on three brokers of its own (ARGUMENTS="python go")
 #   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000),
-#                         and then as long under transactions (TESTS=SoakTest or TESTS=TransactionSoakTest: only one)
+#                         then as long under transactions, and under a queue (TESTS=SoakTest, TransactionSoakTest or QueueSoakTest: only one)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka (bench/compare.sh says what can be set)
@@ -26,6 +26,7 @@
 #   make bench-join bench-mirror       how soon a new group reads its first record (bench/join.sh)
 #   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
 #   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
+#   make bench-queues     how fast workers empty a queue, beside Kafka (bench/queues.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
@@ -100,7 +101,7 @@ conformance:
 	examples/conformance $(ARGUMENTS)
 
 soak:
-	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest) -Dtest.forks=1 $(QUIET_IF_NONE) \
+	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest) -Dtest.forks=1 $(QUIET_IF_NONE) \
 		-Dsoak.minutes=$(or $(MINUTES),30) -Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:
@@ -146,6 +147,9 @@ bench-join:
 
 bench-mirror:
 	bench/mirror.sh
+.PHONY: bench-queues
+bench-queues:
+	bench/queues.sh
 
 bench-transactions:
 	bench/transactions.sh

@@ -1,18 +1,14 @@
 package io.lograft.it.faults;
 
+import static io.lograft.it.faults.FaultSoak.HEALING_MAX;
+
 import io.lograft.client.Lograft;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.ReplicaFiles;
 import io.lograft.it.TestTopic;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.it.transactions.TransactionLoad;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,16 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 @Tag("programs")
 class TransactionSoakTest {
-    private static final Duration TIME = Integer.getInteger("soak.minutes") == null
-            ? Duration.ofSeconds(25)
-            : Duration.ofMinutes(Integer.getInteger("soak.minutes"));
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);
-    private static final int COMMITS_MIN = 10 * (1 + (int) TIME.toMinutes());
-    private static final Duration HEALING_MAX = Duration.ofMinutes(5);
-    private static final Path REPORTS = Path.of("target", "transaction-soak").toAbsolutePath();
-    /** Even a short run has every coordinator and partition recover its open transactions. */
-    private static final RandomFault FIRST_FAULT =
-            new RandomFault(FaultKind.KILL_ALL, Faults.duration(FaultKind.KILL_ALL), false);
+    private static final int COMMITS_PER_MINUTE_MIN = 10;
 
     @RegisterExtension
     final ClusterProcesses brokers =
@@ -48,7 +36,7 @@ class TransactionSoakTest {
     void transactionsStayAtomicUnderRandomFaults() throws Exception {
         long seed = Long.getLong("soak.seed", 1);
         System.out.println("seed " + seed);
-        clearReports();
+        FaultSoak soak = FaultSoak.prepare(brokers, "transaction-soak");
         // Segments are small, so that transactions span them and the coordinators load compacted logs.
         brokers.start(
                 directory,
@@ -61,59 +49,21 @@ class TransactionSoakTest {
         ReplicaFiles files;
         String summary;
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
-                TransactionLoad load = new TransactionLoad(cluster, brokers, REPORTS)) {
+                TransactionLoad load = new TransactionLoad(cluster, brokers, soak.reports())) {
             load.start(seed);
             load.awaitCommits(HEALING_MAX);
-            int faultCount = suffer(cluster, load, new Random(seed));
-            summary = "seed %d, %d faults in %d s, %s faults of the network%n%s"
-                    .formatted(
-                            seed,
-                            faultCount,
-                            TIME.toSeconds(),
-                            brokers.isOnHosts() ? "with" : "without",
-                            load.finish(COMMITS_MIN, HEALING_MAX));
+            String faults = soak.suffer(cluster, seed, load::note, () -> {
+                load.awaitCommits(HEALING_MAX);
+                System.out.println("commits " + load.commitCounts());
+            });
+            summary = faults + load.finish(COMMITS_PER_MINUTE_MIN * (1 + (int) soak.time().toMinutes()), HEALING_MAX);
             Faults.awaitHealth(cluster, HEALING_MAX);
             files = ReplicaFiles.of(cluster, TestTopic.NAME);
         } finally {
-            for (int id : brokers.ids()) {
-                Files.writeString(REPORTS.resolve("broker-" + id + ".log"), brokers.said(id));
-            }
+            soak.keepBrokerLogs();
         }
         brokers.stop(brokers.ids());
         files.assertSameEverywhere(brokers);
-        Files.writeString(REPORTS.resolve("summary.txt"), summary);
-        System.out.println(summary);
-    }
-
-    /** Returns the number of faults, once the cluster has healed from the last. */
-    private int suffer(Lograft cluster, TransactionLoad load, Random random) {
-        Faults faults = new Faults(brokers, cluster, random);
-        long endNs = System.nanoTime() + TIME.toNanos();
-        int count = 0;
-        for (; System.nanoTime() < endNs; count++) {
-            RandomFault fault = count == 0 ? FIRST_FAULT : RandomFault.draw(brokers, random);
-            load.note("fault: " + fault.kind().text());
-            int victim = fault.inject(faults);
-            load.note("end of the fault of broker " + victim);
-            if (!fault.isHasty()) {
-                Faults.awaitHealth(cluster, HEALING_MAX);
-                load.awaitCommits(HEALING_MAX);
-            }
-            Faults.pause(RandomFault.extraTime(random));
-            System.out.printf("%s (broker %d), commits %s%n", fault.kind().text(), victim, load.commitCounts());
-        }
-        Faults.awaitHealth(cluster, HEALING_MAX);
-        load.awaitCommits(HEALING_MAX);
-        return count;
-    }
-
-    private static void clearReports() throws IOException {
-        List<Path> old;
-        try (Stream<Path> files = Files.list(Files.createDirectories(REPORTS))) {
-            old = files.toList();
-        }
-        for (Path file : old) {
-            Files.delete(file);
-        }
+        soak.report(summary);
     }
 }
