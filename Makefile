@@ -23,7 +23,7 @@
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
 #   make bench-start      start to first acknowledged record, and idle memory (bench/start.sh)
-#   make bench-join bench-mirror       how soon a new group reads its first record (bench/join.sh)
+#   make bench-join       how soon a new group reads its first record (bench/join.sh)
 #   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
 #   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
 #   make bench-queues     how fast workers empty a queue, beside Kafka (bench/queues.sh)
@@ -147,6 +147,7 @@ bench-join:
 
 bench-mirror:
 	bench/mirror.sh
+
 .PHONY: bench-queues
 bench-queues:
 	bench/queues.sh

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * <p>Owned by: the queue's loop.
  */
 final class LoadedPartition {
-    /** How long a new leader leases nothing: workers reclaim what they hold, and the former leader may still lease. */
-    private static final long RECLAIM_MS = StateWriter.PROOF_MS;
+    /** How long a new leader leases nothing, so that workers can reclaim what they hold. */
+    private static final long RECLAIM_MS = 1_000;
 
     final QueuePartition core;
     final StateWriter writer;
@@ -30,7 +30,10 @@ final class LoadedPartition {
     /** Until then a former leader's leases may run, if no worker has come yet. */
     private long formerLeasesEndMs;
 
-    private long leasesFromMs = Long.MIN_VALUE;
+    /** Until then a former leader may still lease records. */
+    private final long formerProofEndMs;
+
+    private long leasesFromMs;
     private int countedRecords;
 
     /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
@@ -49,20 +52,22 @@ final class LoadedPartition {
         writer = new StateWriter(leadership, core, loaded.stored(), wake, fenced);
         deadLetters = new DeadLetterWriter(leadership, core, loaded.stored().getIncarnation(), wake);
         formerLeasesEndMs = loaded.isTakenOver() ? leadership.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
+        formerProofEndMs = loop.clock().nowMs() + (loaded.isTakenOver() ? StateWriter.PROOF_MS : 0);
+        leasesFromMs = formerProofEndMs;
     }
 
     /** For the calls of workers. The first one begins the wait, as the state may be loaded before any knows the leader. */
     boolean awaitsReclaims(QueueTime time) {
         if (time.nowMs() < formerLeasesEndMs) {
             formerLeasesEndMs = Long.MIN_VALUE;
-            leasesFromMs = time.nowMs() + RECLAIM_MS;
+            leasesFromMs = Math.max(formerProofEndMs, time.nowMs() + RECLAIM_MS);
         }
         return time.nowMs() < leasesFromMs;
     }
 
     /** Runs the step once no former leader can lease any more, also if this leadership ends before. */
     void afterFormerLeaders(Runnable step) {
-        long inMs = leasesFromMs - loop.clock().nowMs();
+        long inMs = formerProofEndMs - loop.clock().nowMs();
         if (inMs > 0) {
             loop.schedule(inMs, step);
         } else {
