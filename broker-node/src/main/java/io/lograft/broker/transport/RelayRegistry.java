@@ -14,6 +14,7 @@ import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.ProduceServiceGrpc;
+import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.TransactionServiceGrpc;
 import io.lograft.wire.GrpcErrors;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class RelayRegistry extends HandlerRegistry {
                     AdminServiceGrpc.getServiceDescriptor(),
                     GroupServiceGrpc.getServiceDescriptor(),
                     TransactionServiceGrpc.getServiceDescriptor(),
+                    QueueServiceGrpc.getServiceDescriptor(),
                     LogServiceGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())
             .collect(Collectors.toUnmodifiableMap(MethodDescriptor::getFullMethodName, Method::of));

@@ -226,7 +226,8 @@ final class QueueCoordinationTest {
         cluster.pass(5_000);
         produce("a");
 
-        List<Acquired> answer = cluster.await(worker("one").acquire(new Demand(List.of(partition), 1, 1 << 20, true, 0)));
+        List<Acquired> answer =
+                cluster.await(worker("one").acquire(new Demand(List.of(partition), 1, 1 << 20, true, 0)));
 
         assertThat(answer.getFirst().spans()).containsExactly(new LeasedSpan(0, 0, 1));
     }
@@ -241,7 +242,8 @@ final class QueueCoordinationTest {
         cluster.restartAll();
         status();
 
-        CompletableFuture<Settled> settled = worker("one").settle(partition, List.of(new Settlement(0, 0, Settlement.Kind.ACCEPT)));
+        CompletableFuture<Settled> settled =
+                worker("one").settle(partition, List.of(new Settlement(0, 0, Settlement.Kind.ACCEPT)));
         cluster.pass(500);
 
         assertThat(settled).isNotDone();

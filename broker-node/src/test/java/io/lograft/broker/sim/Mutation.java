@@ -237,7 +237,13 @@ enum Mutation {
             case C1, C2 -> SimWorkload.COMPACTED;
             case NO_ABORTED_READ, NO_LOST_WRITE, ALL_OR_NOTHING, FAILED_STAYS_FAILED, ZOMBIES_FENCED, NOTHING_HANGS ->
                 SimWorkload.TRANSACTIONS;
-            case DELIVERED_UNTIL_DONE, SETTLED_IS_FINAL, KEYS_IN_ORDER, ONE_WORKER, NOTHING_EARLY, NOTHING_HELD_UP, ONE_DEAD_LETTER -> SimWorkload.QUEUES;
+            case DELIVERED_UNTIL_DONE,
+                    SETTLED_IS_FINAL,
+                    KEYS_IN_ORDER,
+                    ONE_WORKER,
+                    NOTHING_EARLY,
+                    NOTHING_HELD_UP,
+                    ONE_DEAD_LETTER -> SimWorkload.QUEUES;
             case null, default -> SimWorkload.PLAIN;
         };
     }

@@ -223,15 +223,19 @@ final class QueueChecker {
     /** Returns what must be told the answer. Settlements of records that a suspended checker does not know are ignored. */
     Consumer<Settled> settling(Session session, List<Settlement> settlements) {
         world.trace(() -> session + " settles "
-                + settlements.stream().map(one -> one.first() + " " + one.kind()).toList());
+                + settlements.stream()
+                        .map(one -> one.first() + " " + one.kind())
+                        .toList());
         List<Consumer<Settled>> steps = new ArrayList<>();
         for (Settlement settlement : isSuspended ? List.<Settlement>of() : settlements) {
             for (long offset = settlement.first(); offset <= settlement.last(); offset++) {
-                steps.add(settling(session, settlement, partition(session.partition).fates.get(offset)));
+                steps.add(settling(
+                        session, settlement, partition(session.partition).fates.get(offset)));
             }
         }
         return answer -> {
-            world.trace(() -> session + " is told of offsets from " + settlements.getFirst().first() + ": " + answer);
+            world.trace(() -> session + " is told of offsets from "
+                    + settlements.getFirst().first() + ": " + answer);
             steps.forEach(step -> step.accept(answer));
         };
     }
@@ -248,7 +252,8 @@ final class QueueChecker {
                 fate.holder = null;
             }
             if (answer.error() == ErrorCode.NONE
-                    && answer.lost().stream().noneMatch(lost -> lost.first() <= fate.offset && fate.offset <= lost.last())) {
+                    && answer.lost().stream()
+                            .noneMatch(lost -> lost.first() <= fate.offset && fate.offset <= lost.last())) {
                 confirm(settlement, fate, askedAtMs, deliveryCount == fate.deliveryCount);
             }
         };
@@ -328,7 +333,8 @@ final class QueueChecker {
     /** True if a replica may have removed it. */
     private boolean isCompacted(PartitionId id, Fate fate) {
         return fate.offset < cluster.compactions().compactedBelow(id)
-                && (fate.record.value() == null || fate.offset < partition(id).keys.get(fate.record.key()).lastOffset);
+                && (fate.record.value() == null
+                        || fate.offset < partition(id).keys.get(fate.record.key()).lastOffset);
     }
 
     long confirmedCount() {

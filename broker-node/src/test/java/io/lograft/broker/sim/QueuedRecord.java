@@ -34,8 +34,8 @@ record QueuedRecord(String id, String key, String value, long dueMs) {
         for (KeyedRecord keyed : KeyedRecord.of(0, count, payload)) {
             boolean hasKey = workload.compacts() || random.nextInt(10) > 0;
             long dueMs = random.nextInt(10) == 0 ? sentAtMs + random.nextInt(DELAY_MS_MAX) : 0;
-            records.add(
-                    new QueuedRecord(payload + "#" + keyed.offset(), hasKey ? keyed.key() : null, keyed.value(), dueMs));
+            records.add(new QueuedRecord(
+                    payload + "#" + keyed.offset(), hasKey ? keyed.key() : null, keyed.value(), dueMs));
         }
         return records;
     }

@@ -175,7 +175,7 @@ final class SimChecker {
     void uncleanLeader(PartitionId partition, PartitionImage before, PartitionImage after) {
         check(cluster.losesTails(), "P6", () -> partition + " has an unclean leader: " + after);
         cluster.transactionChecker().suspend();
-cluster.queues().ifPresent(queues -> queues.checker().suspend());
+        cluster.queues().ifPresent(queues -> queues.checker().suspend());
         Truth truth = truth(partition);
         Set<BrokerId> holders = new TreeSet<>(before.isr());
         holders.addAll(before.eligible());
@@ -346,7 +346,7 @@ cluster.queues().ifPresent(queues -> queues.checker().suspend());
                     "P3, P4",
                     () -> leader + " commits what was written to another topic: " + batch);
             check(truth.payloads.add(batch.payload()), "R7", () -> leader + " commits a second copy: " + batch);
-cluster.queues().ifPresent(queues -> queues.committed(leader.partition(), batch));
+            cluster.queues().ifPresent(queues -> queues.committed(leader.partition(), batch));
             if (NamedProducerId.isNamed(batch.header().producerId())) {
                 SimNamedProducer.sequences(batch.payload())
                         .forEach(

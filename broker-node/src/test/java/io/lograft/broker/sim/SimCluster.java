@@ -123,7 +123,7 @@ final class SimCluster {
                 ? new CleanupConfig(world.chance(0.3), true, retention, eagerCompaction())
                 : new CleanupConfig(true, false, retention, CompactionConfig.DEFAULTS);
         this.transactions = hasTransactions() ? Optional.of(new SimTransactions(this)) : Optional.empty();
-this.queues = workload.hasQueue() ? Optional.of(new SimQueues(this)) : Optional.empty();
+        this.queues = workload.hasQueue() ? Optional.of(new SimQueues(this)) : Optional.empty();
     }
 
     /** Tombstones expire sooner than most faults end, so followers miss them. */
@@ -141,9 +141,9 @@ this.queues = workload.hasQueue() ? Optional.of(new SimQueues(this)) : Optional.
 
         await("the brokers to start", () -> liveBrokers() == machines.size());
         transactions.ifPresent(this::prepare);
-queues.ifPresent(some -> await("the queue to be created", some::create));
+        queues.ifPresent(some -> await("the queue to be created", some::create));
         await("the topic to be made", this::makeTopic);
-queues.ifPresent(SimQueues::supervise);
+        queues.ifPresent(SimQueues::supervise);
         transactions.ifPresent(SimTransactions::begin);
         long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
         if (hasGroups) {
@@ -160,7 +160,7 @@ queues.ifPresent(SimQueues::supervise);
         awaitRest();
         groups.ifPresent(this::requireProgress);
         transactions.ifPresent(this::requireProgress);
-queues.ifPresent(this::drain);
+        queues.ifPresent(this::drain);
         machines.forEach(machine -> machine.process().replicas().forEach(ReplicaWatch::verify));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
@@ -338,7 +338,10 @@ queues.ifPresent(this::drain);
     }
 
     private List<PartitionId> internalPartitions() {
-        return transactions.map(SimTransactions::partitions).or(() -> queues.map(SimQueues::partitions)).orElse(List.of());
+        return transactions
+                .map(SimTransactions::partitions)
+                .or(() -> queues.map(SimQueues::partitions))
+                .orElse(List.of());
     }
 
     // ---- queues
@@ -382,7 +385,7 @@ queues.ifPresent(this::drain);
         namedProducers.forEach(SimNamedProducer::stop);
         groups.ifPresent(some -> some.clients().heal());
         transactions.ifPresent(SimTransactions::stop);
-queues.ifPresent(SimQueues::heal);
+        queues.ifPresent(SimQueues::heal);
         operator.ifPresent(SimOperator::end);
         for (SimMachine machine : machines) {
             machine.healDisk();
@@ -404,9 +407,8 @@ queues.ifPresent(SimQueues::heal);
                 return;
             }
             if (world.nowMs() >= limitMs) {
-                throw hanging
-                        .orElseGet(() ->
-                                new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest));
+                throw hanging.orElseGet(
+                        () -> new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest));
             }
             // A fault may have left a broker stopping, or running without one of its disks.
             machines.stream()
@@ -420,7 +422,10 @@ queues.ifPresent(SimQueues::heal);
     }
 
     private Optional<SimulationFailure> hanging() {
-        return transactions.flatMap(SimTransactions::unrest).map(Invariant.NOTHING_HANGS::broken).or(() -> queues.flatMap(SimQueues::unrest));
+        return transactions
+                .flatMap(SimTransactions::unrest)
+                .map(Invariant.NOTHING_HANGS::broken)
+                .or(() -> queues.flatMap(SimQueues::unrest));
     }
 
     private String unrest() {

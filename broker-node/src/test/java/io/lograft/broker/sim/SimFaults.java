@@ -89,7 +89,7 @@ final class SimFaults {
         List<Fault> needed = switch (mutation) {
             case REGISTRATION_RECORDED_TOO_EARLY -> List.of(Fault.OLD_COPY, Fault.CRASH, Fault.SLOW_QUORUM);
             case DEAD_LETTER_SEQUENCES_NOT_CHECKED -> List.of(Fault.CRASH);
- case FSYNC_SKIPPED -> List.of(Fault.POWER_CUT);
+            case FSYNC_SKIPPED -> List.of(Fault.POWER_CUT);
             case FAILED_APPEND_IGNORED -> List.of(Fault.DISK_FULL);
             case COMMIT_SAID_TOO_EARLY -> List.of(Fault.CHANGE_SETTINGS, Fault.SLOW_FSYNC, Fault.POWER_CUT_OF_ALL);
             case LOSSES_SENT_ONCE -> List.of(Fault.WIPE, Fault.CHANGE_CONTROLLER, Fault.SLOW_QUORUM);

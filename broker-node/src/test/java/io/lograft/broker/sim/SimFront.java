@@ -73,8 +73,7 @@ final class SimFront {
                         .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
         ReadSource source = new MistakenSource(cluster.mutation());
         offsets = new LeaderOffsets(registry, leaderships, barrier, Runnable::run);
-        reader = new PartitionReader(
-                registry, leaderships, judge, offsets, source);
+        reader = new PartitionReader(registry, leaderships, judge, offsets, source);
     }
 
     ProduceIntake.Environment intakes() {

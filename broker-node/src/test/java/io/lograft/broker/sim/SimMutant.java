@@ -43,7 +43,7 @@ final class SimMutant {
     ReplicaLog port(ReplicaLog log) {
         return mutation == Mutation.ACKNOWLEDGE_BEFORE_FLUSH
                         || mutation == Mutation.SEQUENCES_NOT_CHECKED
-|| mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED
+                        || mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED
                         || mutation.concernsNames()
                         || mutation == Mutation.MARKER_NUMBERS_IGNORED
                         || mutation == Mutation.EXPIRED_TOMBSTONES_FORGOTTEN
@@ -113,7 +113,8 @@ final class SimMutant {
         @Override
         public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
             boolean isIgnored = mutation == Mutation.SEQUENCES_NOT_CHECKED
-|| (mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED && replica.partition().equals(SimQueues.DEAD_LETTERS))
+                    || (mutation == Mutation.DEAD_LETTER_SEQUENCES_NOT_CHECKED
+                            && replica.partition().equals(SimQueues.DEAD_LETTERS))
                     || (mutation == Mutation.SEQUENCES_FORGOTTEN_AT_FAILOVER && producersSeen.add(header.producerId()));
             return isIgnored ? SequenceCheck.NEW : log.checkSequence(header, seen(sent));
         }

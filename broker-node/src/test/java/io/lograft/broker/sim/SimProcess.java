@@ -99,7 +99,9 @@ final class SimProcess implements SimThreads.Processor {
                 id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
         services = Stream.concat(
                         Stream.of(controller.service(), member.followers()),
-                        Stream.concat(transactions.stream().map(SimTransactionHost::peerService), queues.stream().map(SimQueueHost::peerService)))
+                        Stream.concat(
+                                transactions.stream().map(SimTransactionHost::peerService),
+                                queues.stream().map(SimQueueHost::peerService)))
                 .map(BindableService::bindService)
                 .toList();
         watch.begin();

@@ -52,7 +52,8 @@ final class SimProducer {
         this.producerId = id;
         this.partition = partition;
         this.inFlightMax = world.between(1, 5);
-        this.idleMaxMs = (world.chance(0.5) ? 10 : 100) * (cluster.hasTransactions() ? 10 : cluster.workload().hasQueue() ? 4 : 1);
+        this.idleMaxMs = (world.chance(0.5) ? 10 : 100)
+                * (cluster.hasTransactions() ? 10 : cluster.workload().hasQueue() ? 4 : 1);
         this.known = cluster.partitionImage(partition).orElse(null);
         world.after(1, this::act);
     }
@@ -113,10 +114,12 @@ final class SimProducer {
         }
         SimNetwork.Pipe back = cluster.network().pipe(broker, id);
         ByteBuffer bytes = cluster.queues().isPresent()
-? cluster.queues().get().encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
-: cluster.compacts()
-                ? KeyedRecord.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
-                : SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
+                ? cluster.queues()
+                        .get()
+                        .encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
+                : cluster.compacts()
+                        ? KeyedRecord.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload())
+                        : SimBatch.encode(batch.producerId(), batch.baseSequence(), batch.count(), batch.payload());
         process.front()
                 .produce(
                         partition,

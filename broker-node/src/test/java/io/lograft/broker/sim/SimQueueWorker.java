@@ -88,10 +88,8 @@ final class SimQueueWorker {
                 waitMs);
         call(
                 session -> session.acquire(demand),
-                answer -> answer.stream()
-                        .flatMap(List::stream)
-                        .findFirst()
-                        .ifPresentOrElse(this::work, this::askLater));
+                answer ->
+                        answer.stream().flatMap(List::stream).findFirst().ifPresentOrElse(this::work, this::askLater));
     }
 
     private void askLater() {

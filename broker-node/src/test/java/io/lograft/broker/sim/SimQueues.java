@@ -97,16 +97,26 @@ final class SimQueues {
 
     private Map<String, String> settings() {
         return Map.of(
-                "share.auto.offset.reset", "earliest",
-                "share.order", isOrdered ? "key" : "none",
-                "share.delay.enable", Boolean.toString(mutation != Mutation.DELAYS_IGNORED),
-                "share.record.lock.duration.ms", Integer.toString(world.between(300, 2_000)),
-                "share.delivery.count.limit", Integer.toString(world.between(2, 6)),
-                "share.retry.backoff.ms", Integer.toString(world.chance(0.3) ? 0 : world.between(1, 200)),
-                "share.retry.backoff.max.ms", "1000",
-                "share.partition.max.record.locks", world.chance(0.2) ? "40" : "2000",
-                "share.partition.max.open.records", hasLittleMemory ? "100" : "1000000",
-                "errors.deadletterqueue.topic.name", DEAD_LETTER_TOPIC);
+                "share.auto.offset.reset",
+                "earliest",
+                "share.order",
+                isOrdered ? "key" : "none",
+                "share.delay.enable",
+                Boolean.toString(mutation != Mutation.DELAYS_IGNORED),
+                "share.record.lock.duration.ms",
+                Integer.toString(world.between(300, 2_000)),
+                "share.delivery.count.limit",
+                Integer.toString(world.between(2, 6)),
+                "share.retry.backoff.ms",
+                Integer.toString(world.chance(0.3) ? 0 : world.between(1, 200)),
+                "share.retry.backoff.max.ms",
+                "1000",
+                "share.partition.max.record.locks",
+                world.chance(0.2) ? "40" : "2000",
+                "share.partition.max.open.records",
+                hasLittleMemory ? "100" : "1000000",
+                "errors.deadletterqueue.topic.name",
+                DEAD_LETTER_TOPIC);
     }
 
     /** Replaces the workers that die, and gives new partitions theirs. */
@@ -154,7 +164,8 @@ final class SimQueues {
                 ? new QueueCommand.Retry(Optional.empty())
                 : world.chance(0.5) ? new QueueCommand.Describe() : new QueueCommand.Explain(Optional.empty());
         link.send(at -> at.process().queues().command(partition, command), answer -> {
-            world.trace(() -> "the queue on " + cluster.nameOf(partition) + ": " + answer.map(told -> told.message() + told.status()));
+            world.trace(() -> "the queue on " + cluster.nameOf(partition) + ": "
+                    + answer.map(told -> told.message() + told.status()));
             statuses.remove(partition);
             answer.filter(report -> report.error() == ErrorCode.NONE)
                     .ifPresent(report -> statuses.put(partition, report.status()));

@@ -49,7 +49,8 @@ final class SimQuorum {
         this.cluster = cluster;
         this.world = cluster.world();
         this.mistakes = new SimMistakenQuorum(cluster.mutation());
-        carryOut(new MetadataCommand.FormCluster(CLUSTER, cluster.workload().hasCoordinators() ? MetadataVersion.LATEST : 1));
+        carryOut(new MetadataCommand.FormCluster(
+                CLUSTER, cluster.workload().hasCoordinators() ? MetadataVersion.LATEST : 1));
         world.after(CHECK_MS, this::check);
     }
 

@@ -24,7 +24,10 @@ enum SimWorkload {
     }
 
     boolean compacts() {
-        return this == COMPACTED || this == COMPACTED_QUEUES || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
+        return this == COMPACTED
+                || this == COMPACTED_QUEUES
+                || this == COMPACTED_TRANSACTIONS
+                || this == FOLLOWER_TRANSACTIONS;
     }
 
     boolean hasTransactions() {

@@ -31,7 +31,10 @@ final class TransactionMistakes {
         }
         if ((mutation == Mutation.DECISIONS_NOT_AWAITED || mutation == Mutation.QUEUE_STATE_NOT_AWAITED)
                 && event instanceof ReplicaEvent.Produced write
-                && replica.runtime().internalTopic().filter(topic -> topic != InternalTopic.OFFSETS).isPresent()) {
+                && replica.runtime()
+                        .internalTopic()
+                        .filter(topic -> topic != InternalTopic.OFFSETS)
+                        .isPresent()) {
             return new ReplicaEvent.Produced(
                     write.requestId(),
                     write.header(),

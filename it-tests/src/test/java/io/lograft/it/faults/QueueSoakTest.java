@@ -48,7 +48,8 @@ class QueueSoakTest {
             String faults = soak.suffer(
                     cluster,
                     seed,
-                    event -> System.out.printf("%d %s, confirmed %s%n", System.currentTimeMillis(), event, load.confirmedCounts()),
+                    event -> System.out.printf(
+                            "%d %s, confirmed %s%n", System.currentTimeMillis(), event, load.confirmedCounts()),
                     () -> load.awaitProgress(HEALING_MAX));
             soak.report(faults + load.finish(HEALING_MAX));
         } finally {

@@ -56,7 +56,9 @@ class TransactionSoakTest {
                 load.awaitCommits(HEALING_MAX);
                 System.out.println("commits " + load.commitCounts());
             });
-            summary = faults + load.finish(COMMITS_PER_MINUTE_MIN * (1 + (int) soak.time().toMinutes()), HEALING_MAX);
+            summary = faults
+                    + load.finish(
+                            COMMITS_PER_MINUTE_MIN * (1 + (int) soak.time().toMinutes()), HEALING_MAX);
             Faults.awaitHealth(cluster, HEALING_MAX);
             files = ReplicaFiles.of(cluster, TestTopic.NAME);
         } finally {

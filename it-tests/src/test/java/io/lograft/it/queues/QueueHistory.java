@@ -35,7 +35,8 @@ record QueueHistory(List<Job> jobs, List<Turn> turns, List<Job> deadLetters) {
      *
      * @param confirmedAtMs when the worker learnt that its verdict is stored, or {@link #NEVER}
      */
-    record Turn(Job job, String worker, int attempt, long begunAtMs, long endedAtMs, Verdict verdict, long confirmedAtMs) {
+    record Turn(
+            Job job, String worker, int attempt, long begunAtMs, long endedAtMs, Verdict verdict, long confirmedAtMs) {
         static final long NEVER = Long.MAX_VALUE;
 
         boolean isConfirmed() {

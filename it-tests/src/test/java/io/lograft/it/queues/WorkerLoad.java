@@ -97,8 +97,8 @@ public final class WorkerLoad implements AutoCloseable {
         Random random = new Random(seed);
         workers.put(name, thread(name, () -> {
             while (isWorking) {
-                long endMs = System.currentTimeMillis()
-                        + 1_000L * random.nextInt(SHIFT_SECONDS_MIN, 3 * SHIFT_SECONDS_MIN);
+                long endMs =
+                        System.currentTimeMillis() + 1_000L * random.nextInt(SHIFT_SECONDS_MIN, 3 * SHIFT_SECONDS_MIN);
                 shift.accept(name, () -> isWorking && System.currentTimeMillis() < endMs);
             }
         }));
@@ -132,7 +132,8 @@ public final class WorkerLoad implements AutoCloseable {
     private void send(KafkaProducer<String, String> producer, Job job) {
         ProducerRecord<String, String> record = new ProducerRecord<>(TestTopic.NAME, job.key(), JobBoard.valueOf(job));
         if (job.dueMs() != 0) {
-            record.headers().add("lograft-deliver-at", Long.toString(job.dueMs()).getBytes(StandardCharsets.UTF_8));
+            record.headers()
+                    .add("lograft-deliver-at", Long.toString(job.dueMs()).getBytes(StandardCharsets.UTF_8));
         }
         var unused = producer.send(record, (written, failure) -> {
             if (failure == null) {
@@ -165,8 +166,10 @@ public final class WorkerLoad implements AutoCloseable {
         await(timeout, () -> "the last job is written", () -> !writer.isAlive());
         await(
                 timeout,
-                () -> "all keys but the stuck one are finished: " + cluster.queues().explain(QUEUE),
-                () -> isQuiet(cluster.queues().describe(QUEUE)) && unfinishedKeys().stream().allMatch(JobBoard.STUCK_KEY::equals));
+                () -> "all keys but the stuck one are finished: "
+                        + cluster.queues().explain(QUEUE),
+                () -> isQuiet(cluster.queues().describe(QUEUE))
+                        && unfinishedKeys().stream().allMatch(JobBoard.STUCK_KEY::equals));
         long stuckCount = cluster.queues().describe(QUEUE).lag();
         board.mend();
         await(timeout, () -> "nothing is open: " + cluster.queues().explain(QUEUE), () -> {
@@ -175,14 +178,17 @@ public final class WorkerLoad implements AutoCloseable {
             return isQuiet(queue) && queue.lag() == 0;
         });
         isWorking = false;
-        await(timeout, () -> "the workers have left", () -> workers.values().stream().noneMatch(Thread::isAlive));
+        await(
+                timeout,
+                () -> "the workers have left",
+                () -> workers.values().stream().noneMatch(Thread::isAlive));
         return judge(board.history(deadLetters())) + ", " + stuckCount + " jobs waited behind the stuck key";
     }
 
     private static boolean isQuiet(QueueDescription queue) {
         return queue.partitions().stream()
-                .allMatch(partition -> partition.startOffset() >= 0
-                        && partition.lag() == partition.waiting() + partition.behind());
+                .allMatch(partition ->
+                        partition.startOffset() >= 0 && partition.lag() == partition.waiting() + partition.behind());
     }
 
     private Set<String> unfinishedKeys() {
@@ -205,7 +211,8 @@ public final class WorkerLoad implements AutoCloseable {
             Eventually.holds(Duration.ofMinutes(1), "the dead letters are read", () -> {
                 consumer.poll(Duration.ofMillis(200))
                         .forEach(letter -> letters.add(JobBoard.jobOf(letter.key(), letter.value())));
-                return ends.keySet().stream().allMatch(partition -> consumer.position(partition) >= ends.get(partition));
+                return ends.keySet().stream()
+                        .allMatch(partition -> consumer.position(partition) >= ends.get(partition));
             });
         }
         return letters;
@@ -221,7 +228,9 @@ public final class WorkerLoad implements AutoCloseable {
                 .formatted(
                         history.jobs().size(),
                         history.turns().size(),
-                        history.turns().stream().filter(turn -> !turn.isConfirmed()).count(),
+                        history.turns().stream()
+                                .filter(turn -> !turn.isConfirmed())
+                                .count(),
                         history.deadLetters().size(),
                         confirmedCounts());
     }
@@ -238,6 +247,8 @@ public final class WorkerLoad implements AutoCloseable {
     public void close() throws IOException {
         isWriting = false;
         isWorking = false;
-        Files.write(journal, board.history(List.of()).turns().stream().map(Turn::toString).toList());
+        Files.write(
+                journal,
+                board.history(List.of()).turns().stream().map(Turn::toString).toList());
     }
 }

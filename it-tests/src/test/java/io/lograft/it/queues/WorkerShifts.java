@@ -62,22 +62,25 @@ record WorkerShifts(Lograft cluster, String kafkaAddress, JobBoard board) {
     private void settle(String worker, Delivery delivery) {
         JobBoard.Done done = board.work(
                 JobBoard.jobOf(delivery.record().keyText(), delivery.record().valueText()), worker, delivery.attempt());
-        CompletableFuture<Void> stored =
-                switch (done.verdict()) {
-                    case ACCEPT -> delivery.ack();
-                    case REJECT -> delivery.reject("the job is invalid");
-                    case RETRY -> delivery.retry();
-                    case POSTPONE -> delivery.retryAfter(Duration.ofDays(1));
-                };
+        CompletableFuture<Void> stored = switch (done.verdict()) {
+            case ACCEPT -> delivery.ack();
+            case REJECT -> delivery.reject("the job is invalid");
+            case RETRY -> delivery.retry();
+            case POSTPONE -> delivery.retryAfter(Duration.ofDays(1));
+        };
         var unused = stored.thenRun(done.confirm());
     }
 
     void pollWithKafka(String worker, BooleanSupplier lasts) {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", kafkaAddress,
-                "group.id", WorkerLoad.QUEUE,
-                "client.id", worker,
-                "share.acknowledgement.mode", "explicit");
+                "bootstrap.servers",
+                kafkaAddress,
+                "group.id",
+                WorkerLoad.QUEUE,
+                "client.id",
+                worker,
+                "share.acknowledgement.mode",
+                "explicit");
         try (KafkaShareConsumer<String, String> consumer =
                 new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(TestTopic.NAME));

@@ -143,7 +143,9 @@ final class CachedLog implements QueueLog {
         for (ByteBuffer slice : batches.slices()) {
             for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
                 RecordBatch batch = reader.batch();
-cache.put(from, batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
+                cache.put(
+                        from,
+                        batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
                 from = batch.nextOffset();
             }
         }

@@ -95,7 +95,8 @@ final class WaitingWorkers {
         told.values().removeIf(untilMs -> untilMs <= time.nowMs());
         for (Wait wait : List.copyOf(waits.values())) {
             List<Acquired> answer = wait.worker.isClosed() ? List.of() : gather(wait, time);
-            // A call that does not wait for records still waits for a proof, or it would find a queue empty that is not.
+            // A call that does not wait for records still waits for a proof, or it would find a queue empty that is
+            // not.
             long waitMs = wait.demand.waitMs() <= 0 && wait.awaitsProof ? StateWriter.PROOF_MS : wait.demand.waitMs();
             if (!answer.isEmpty() || waitMs <= 0) {
                 waits.remove(wait.worker);

@@ -87,7 +87,9 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
     }
 
     private CompletableFuture<Settled> change(
-            PartitionId partition, BiConsumer<LoadedPartition, Runnable> timing, BiFunction<LoadedPartition, QueueTime, Settled> call) {
+            PartitionId partition,
+            BiConsumer<LoadedPartition, Runnable> timing,
+            BiFunction<LoadedPartition, QueueTime, Settled> call) {
         CompletableFuture<Settled> answer = new CompletableFuture<>();
         onLoop.accept(queue -> queue.withState(
                 partition,
@@ -97,8 +99,10 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
                     if (settled.error() != ErrorCode.NONE) {
                         answer.complete(settled);
                     } else {
-loaded.writer.whenStored((code, message) -> timing.accept(loaded, () ->
-                                answer.complete(code == ErrorCode.NONE ? settled : Settled.refused(code, message))));
+                        loaded.writer.whenStored((code, message) -> timing.accept(
+                                loaded,
+                                () -> answer.complete(
+                                        code == ErrorCode.NONE ? settled : Settled.refused(code, message))));
                     }
                 },
                 why -> answer.complete(Settled.refused(
