@@ -6,6 +6,7 @@ import { type Message, type Published, toWire } from "./records";
 import { readDirectory, type Security } from "./security";
 import { type SubscribeOptions, Subscription } from "./subscription";
 import { transact } from "./transactions";
+import { Worker } from "./worker";
 
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}$/;
 const PROBE_TIMEOUT_MS = 10_000;
@@ -79,6 +80,7 @@ export class Cluster {
   readonly #connection: Connection;
   readonly #publisher: Publisher;
   readonly #subscriptions = new Set<Subscription>();
+  readonly #workers = new Set<Worker>();
 
   /** @internal */
   constructor(connection: Connection, publishTimeoutMs: number) {
@@ -121,6 +123,13 @@ export class Cluster {
     return subscription;
   }
 
+  /** Returns a worker of a queue. Without topics it reads those that the queue has. A missing queue is created. */
+  queue(name: string, topics: string | readonly string[] = []): Worker {
+    const worker: Worker = new Worker(this.#connection, name, [topics].flat(), () => this.#workers.delete(worker));
+    this.#workers.add(worker);
+    return worker;
+  }
+
   /**
    * Writes all of the messages or none. Make one call at a time with each id.
    *
@@ -140,9 +149,10 @@ export class Cluster {
     }
   }
 
-  /** Stops the subscriptions, and waits for the queued records. Each loop then commits and ends by itself. */
+  /** Stops the subscriptions and workers, and waits for the queued records. Each loop then commits and ends by itself. */
   async close(): Promise<void> {
     for (const subscription of this.#subscriptions) subscription.stop();
+    for (const worker of this.#workers) worker.stop();
     await this.#publisher.close();
   }
 }

@@ -5,3 +5,4 @@ export { LograftError } from "./errors";
 export type { Data, LogRecord, Message, Position, Published } from "./records";
 export type { Security } from "./security";
 export { type SubscribeOptions, Subscription } from "./subscription";
+export { type Delivery, type Handler, Reject, Retry, Worker } from "./worker";

@@ -17,6 +17,8 @@ export interface Message {
   partition?: number;
   /** By default the time at which the broker receives the record. */
   timestampMs?: number;
+  /** Queues deliver the record no earlier than this. */
+  deliverAtMs?: number;
 }
 
 export interface Position {
@@ -42,11 +44,11 @@ export interface LogRecord extends Position {
 }
 
 /** Copies the bytes, so that the caller may reuse its buffers while the record is retried. */
-export function toWire({ topic, value, key, headers = [], partition, timestampMs }: Message): PublishOneRequest {
+export function toWire({ topic, value, key, headers = [], partition, timestampMs, deliverAtMs }: Message): PublishOneRequest {
   if (typeof topic !== "string") throw new TypeError("a message needs a topic");
   if (value === undefined) throw new TypeError("a message needs a value; null writes a tombstone");
-  if (![partition ?? 0, timestampMs ?? 0].every(Number.isSafeInteger) || Math.abs(partition ?? 0) >= 2 ** 31) {
-    throw new TypeError("partition and timestampMs are whole numbers");
+  if (![partition ?? 0, timestampMs ?? 0, deliverAtMs ?? 0].every(Number.isSafeInteger) || Math.abs(partition ?? 0) >= 2 ** 31) {
+    throw new TypeError("partition, timestampMs and deliverAtMs are whole numbers");
   }
   const pairs: Array<readonly [string, Data]> = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
   return {
@@ -57,6 +59,7 @@ export function toWire({ topic, value, key, headers = [], partition, timestampMs
       value: bytes(value),
       headers: pairs.map(([name, data]) => ({ key: String(name), value: bytes(data) })),
       timestampMs,
+      deliverAtMs,
     },
   };
 }

@@ -11,5 +11,19 @@ from ._errors import LograftError
 from ._records import Message, Published, Record
 from ._security import Security
 from ._subscription import Subscription
+from ._worker import Delivery, Reject, Retry, Worker
 
-__all__ = ["Cluster", "LograftError", "Message", "Published", "Record", "Security", "Subscription", "connect"]
+__all__ = [
+    "Cluster",
+    "Delivery",
+    "LograftError",
+    "Message",
+    "Published",
+    "Record",
+    "Reject",
+    "Retry",
+    "Security",
+    "Subscription",
+    "Worker",
+    "connect",
+]

@@ -18,6 +18,7 @@ from ._records import Data, Headers, Message, Published
 from ._security import Security
 from ._subscription import Subscription
 from ._transactions import add_messages, transact
+from ._worker import Worker
 from .v1 import log_service_pb2 as log
 
 _ADDRESS = re.compile(r"(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}")
@@ -85,6 +86,7 @@ class Cluster:
         self._publisher = Publisher(connection, publish_timeout)
         self._lock = threading.Lock()
         self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
+        self._workers: weakref.WeakSet[Worker] = weakref.WeakSet()
 
     def __enter__(self) -> "Cluster":
         return self
@@ -101,12 +103,13 @@ class Cluster:
         headers: Headers = (),
         partition: int | None = None,
         timestamp_ms: int | None = None,
+        deliver_at_ms: int | None = None,
     ) -> "Future[Published]":
         """Queues a record. Records keep their order in each partition, and retries write none twice.
 
         Blocks while 10,000 records or 32 MiB are waiting. See :class:`Message` for the arguments.
         """
-        return self._publisher.publish(Message(topic, value, key, headers, partition, timestamp_ms))
+        return self._publisher.publish(Message(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms))
 
     def flush(self) -> None:
         """Waits for the queued records. Raises the first failure of a record since the last flush."""
@@ -153,6 +156,13 @@ class Cluster:
             self._subscriptions.add(subscription)
         return subscription
 
+    def queue(self, name: str, *topics: str) -> Worker:
+        """Returns a worker of a queue. Without topics it reads those that the queue has. A missing queue is created."""
+        worker = Worker(self._connection, log.WorkRequest.Start(queue=name, topics=topics))
+        with self._lock:
+            self._workers.add(worker)
+        return worker
+
     def transact(self, transactional_id: str, messages: Iterable[Message]) -> list[Published]:
         """Writes all of the messages or none. Make one call at a time with each id.
 
@@ -170,9 +180,11 @@ class Cluster:
                 raise
 
     def close(self) -> None:
-        """Ends the subscriptions, and then does what :meth:`flush` does."""
+        """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does."""
         with self._lock:
             subscriptions = list(self._subscriptions)
+            for worker in self._workers:
+                worker.stop()
         for subscription in subscriptions:
             subscription.close()
         self._publisher.close()

@@ -21,6 +21,8 @@ class Message:
     """By default the key chooses the partition, as in Kafka's Java client."""
     timestamp_ms: int | None = None
     """By default the time at which the broker receives the record."""
+    deliver_at_ms: int | None = None
+    """Queues deliver the record no earlier than this."""
 
 
 @dataclass(frozen=True)
@@ -62,6 +64,7 @@ def to_wire(message: Message) -> log.NewRecord:
         value=_bytes(message.value),
         headers=[log.Header(key=name, value=_bytes(value)) for name, value in headers],
         timestamp_ms=message.timestamp_ms,
+        deliver_at_ms=message.deliver_at_ms,
     )
 
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connect } from "@lograft/client";
+import { connect, Reject, Retry } from "@lograft/client";
 
 const tasks = [];
 
@@ -59,6 +59,15 @@ const fromLatest = collect(cluster.subscribe("node-in", { group: "node-latest", 
 const stage = cluster.subscribe("node-in", { group: "node-stage" });
 tasks.push(stage.transform("node-stage", ({ value }) => [{ topic: "node-out", value }]));
 
+const worked = new Set();
+const work = async ({ record, attempt }) => {
+  const number = Number(record.value);
+  if (number === 1 && attempt === 1) throw new Retry("not yet", 100);
+  if (number === 2) throw new Reject("never");
+  worked.add(number);
+};
+tasks.push(cluster.queue("node-work").process(work, { concurrency: 4 }));
+
 let bySecond;
 const acknowledgements = [];
 for (let left = 200; left > 0; left -= existsSync("killed") ? 1 : 0) {
@@ -66,7 +75,7 @@ for (let left = 200; left > 0; left -= existsSync("killed") ? 1 : 0) {
   const headers = { traceparent: "x".repeat(500) };
   acknowledgements.push(cluster.publish({ topic: "node-in", value: `${number}`, key: `${number % 7}`, headers }));
   if (byFirst.length > 0) bySecond ??= collect(member());
-  if (bySecond?.length > 0 && results.length > 0 && fromLatest.length > 0) writeFileSync("ready", "");
+  if (bySecond?.length > 0 && results.length > 0 && fromLatest.length > 0 && worked.has(1)) writeFileSync("ready", "");
   await sleep(20);
 }
 const everything = (await Promise.all(acknowledgements)).map((_, number) => number);
@@ -78,8 +87,11 @@ for (let key = 0; key < 7; key++) {
   const wanted = () => ofKey(everything, key).filter((number) => number >= ofKey(fromLatest, key)[0]);
   await wait(() => wanted().length > 0 && wanted().every((number) => fromLatest.includes(number)));
 }
+await wait(() => worked.size === everything.length - 1);
 await cluster.close();
 await Promise.all(tasks);
 assert.equal(results.length, everything.length, "a result was written twice");
 for (let key = 0; key < 7; key++) assert.deepEqual(ofKey(byAlone, key), ofKey(everything, key));
+const accepted = everything.filter((number) => number !== 2);
+for (let key = 0; key < 7; key++) assert.deepEqual(ofKey([...worked], key), ofKey(accepted, key));
 console.log("passed");

@@ -74,6 +74,18 @@ with lograft.connect() as cluster:
     by_first, by_second, by_alone, results = collect(members[0]), [], collect(alone), collect(outputs)
     tasks.append(pool.submit(stage.transform, "python-stage", lambda record: [lograft.Message("python-out", record.value)]))
 
+    worked, worker = [], cluster.queue("python-work")
+
+    def work(delivery):
+        number = int(delivery.record.text)
+        if number == 1 and delivery.attempt == 1:
+            raise lograft.Retry("not yet", after=0.1)
+        if number == 2:
+            raise lograft.Reject("never")
+        worked.append(number)
+
+    tasks.append(pool.submit(worker.process, work, concurrency=4))
+
     count, left, has_second = 0, 200, False
     while left > 0:
         cluster.publish("python-in", str(count), key=str(count % 7), headers={"traceparent": "x" * 500})
@@ -81,14 +93,15 @@ with lograft.connect() as cluster:
         left -= Path("killed").exists()
         if by_first and not has_second:
             by_second, has_second = collect(members[1]), True
-        if by_second and results:
+        if by_second and results and 1 in worked:
             Path("ready").touch()
         time.sleep(0.02)
     cluster.flush()
 
     everything = list(range(count))
     wait(lambda: set(by_first + by_second) == set(by_alone) == set(results) == set(everything))
-    for subscription in (*members, alone, stage, outputs):
+    wait(lambda: set(worked) == set(everything) - {2})
+    for subscription in (*members, alone, stage, outputs, worker):
         subscription.stop()
     for task in tasks:
         task.result()
@@ -96,4 +109,6 @@ with lograft.connect() as cluster:
     assert sorted(results) == everything, "a result was written twice"
     for key in range(7):
         assert [number for number in by_alone if number % 7 == key] == everything[key::7], "the order changed"
+        begun = [number for number in dict.fromkeys(worked) if number % 7 == key]
+        assert begun == sorted(begun), "a worker changed the order"
 print("passed")

@@ -64,6 +64,7 @@ public final class Producer implements AutoCloseable {
 
     private final ProducerRuntime runtime;
     private final SendCounts counts;
+    private final DelayLimits delays;
     private volatile boolean isClosed;
 
     Producer(Session session, ProducerOptions options) {
@@ -84,6 +85,7 @@ public final class Producer implements AutoCloseable {
         this.options = options;
         this.namedId = name.isEmpty() ? SenderConfig.NO_NAME : NamedProducerId.of(name);
         this.stops = namedId == SenderConfig.NO_NAME ? null : new NamedStops();
+        this.delays = new DelayLimits(session);
         this.counts = new SendCounts(session.observers());
         this.runtime = session.producer(settings(options, name, namedId, transactionalId));
     }
@@ -229,6 +231,11 @@ public final class Producer implements AutoCloseable {
         }
         long timestampMs =
                 record.timestampMs() == ProducerRecord.NOW ? System.currentTimeMillis() : record.timestampMs();
+        Failure tooLate = record.deliverAtMs() > timestampMs ? delays.refusal(record, timestampMs) : null;
+        if (tooLate != null) {
+            outcome.failed(tooLate);
+            return;
+        }
         outcome.sentAt(timestampMs);
         int partition = partition(record, lanes.partitionCount());
         if (partition >= lanes.partitionCount() || partition < ProducerRecord.ANY_PARTITION) {

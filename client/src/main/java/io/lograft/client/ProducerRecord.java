@@ -33,9 +33,11 @@ public final class ProducerRecord {
     private final byte[] value;
     private final List<RecordHeader> headers;
     private final long timestampMs;
+    private final long deliverAtMs;
 
     private ProducerRecord(
-            String topic, int partition, byte[] key, byte[] value, List<RecordHeader> headers, long timestampMs) {
+            String topic, int partition, byte[] key, byte[] value, List<RecordHeader> headers, long timestampMs, long deliverAtMs) {
+        this.deliverAtMs = deliverAtMs;
         this.topic = Objects.requireNonNull(topic, "topic");
         this.partition = partition;
         this.key = key;
@@ -79,7 +81,7 @@ public final class ProducerRecord {
 
     /** A record with a key, which may be null. */
     public static ProducerRecord of(String topic, byte[] key, byte[] value) {
-        return new ProducerRecord(topic, ANY_PARTITION, key, value, List.of(), NOW);
+        return new ProducerRecord(topic, ANY_PARTITION, key, value, List.of(), NOW, 0);
     }
 
     /** A record of UTF-8 text without a key. */
@@ -97,7 +99,7 @@ public final class ProducerRecord {
         if (number < 0) {
             throw new IllegalArgumentException("partition " + number + " is negative");
         }
-        return new ProducerRecord(topic, number, key, value, headers, timestampMs);
+        return new ProducerRecord(topic, number, key, value, headers, timestampMs, deliverAtMs);
     }
 
     /** The same with this time, in milliseconds since the epoch; throws IllegalArgumentException for a negative one. */
@@ -105,27 +107,36 @@ public final class ProducerRecord {
         if (timeMs < 0) {
             throw new IllegalArgumentException("timestamp " + timeMs + " is negative");
         }
-        return new ProducerRecord(topic, partition, key, value, headers, timeMs);
+        return new ProducerRecord(topic, partition, key, value, headers, timeMs, deliverAtMs);
     }
 
     /** The same with one more header; its value may be null. */
     public ProducerRecord withHeader(String name, byte[] headerValue) {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.add(new RecordHeader(name, headerValue));
-        return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs);
+        return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs, deliverAtMs);
     }
 
-    /** The same, which queues deliver no earlier than this. Consumers get it at once, with a header. */
+    /**
+     * The same, which queues deliver no earlier than this. Consumers get it at once, with a header. Sending fails with
+     * INVALID_REQUEST if the topic's retention would delete the record before.
+     */
     public ProducerRecord deliverAt(Instant time) {
         List<RecordHeader> more = new ArrayList<>(headers);
         more.removeIf(header -> header.key().equals(DELIVER_AT));
-        more.add(new RecordHeader(DELIVER_AT, utf8(Long.toString(Math.max(0, time.toEpochMilli())))));
-        return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs);
+        long timeMs = Math.max(0, time.toEpochMilli());
+        more.add(new RecordHeader(DELIVER_AT, utf8(Long.toString(timeMs))));
+        return new ProducerRecord(topic, partition, key, value, List.copyOf(more), timestampMs, timeMs);
     }
 
     /** Like {@link #deliverAt}, counted from this call. */
     public ProducerRecord deliverAfter(Duration delay) {
         return deliverAt(Instant.now().plus(delay));
+    }
+
+    /** 0 without a delay. */
+    long deliverAtMs() {
+        return deliverAtMs;
     }
 
     private static byte[] utf8(String text) {

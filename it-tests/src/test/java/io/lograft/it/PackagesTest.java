@@ -2,6 +2,10 @@ package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
+import io.lograft.client.queue.NewQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The packages for Python and Node.js, each installed from its built file into an empty folder. Both write and read, with
+ * The packages for Python and Node.js, each installed from its built file into an empty folder. Both write, read and work on a queue, with
  * TLS and a password, while their broker is killed. The programs in {@code src/test/packages} check what they read.
  */
 @Tag("clients")
@@ -101,7 +105,7 @@ class PackagesTest {
             assertThat(program.process().waitFor(WAIT.toSeconds(), TimeUnit.SECONDS))
                     .as(program::output)
                     .isTrue();
-            assertThat(program.output()).contains("publishing is retried", "reading is retried", "passed");
+            assertThat(program.output()).contains("publishing is retried", "reading is retried", "working is retried", "passed");
             assertThat(program.process().exitValue()).as(program::output).isZero();
         }
     }
@@ -114,6 +118,7 @@ class PackagesTest {
                 root,
                 "security.dir=" + security,
                 "offsets.topic.num.partitions=1",
+                "share.coordinator.state.topic.num.partitions=1",
                 "transaction.state.log.num.partitions=1");
         operator.runs("security user add alice --generate --out " + root.resolve("alice"));
         for (String language : List.of("python", "node")) {
@@ -122,6 +127,13 @@ class PackagesTest {
             operator.runs("topic create " + language + "-in -p 3 -r 3");
             operator.runs("topic create " + language + "-out -p 1 -r 3");
             operator.runs("topic create " + language + "-odd -p 1 -r 3");
+        }
+        try (Lograft cluster = Lograft.connect(
+                LograftOptions.of(brokers.bootstrap()), Credentials.of(security.resolve("admin")))) {
+            for (String language : List.of("python", "node")) {
+                cluster.queues()
+                        .create(NewQueue.of(language + "-work", language + "-in").withKeyOrder());
+            }
         }
         return operator;
     }

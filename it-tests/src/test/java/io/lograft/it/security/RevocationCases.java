@@ -17,6 +17,10 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.queue.Delivery;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueConsumer;
+import io.lograft.client.queue.QueueKeys;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.model.TopicPartition;
@@ -86,6 +90,27 @@ abstract class RevocationCases {
                 Eventually.holds(
                         Operator.WAIT, "the SDK reads on", () -> !sdk.poll(POLL).isEmpty());
             }
+        }
+    }
+
+    @Test
+    void aWorkerThatLosesItsQueueStopsAndItsLeasesReturn() throws Exception {
+        try (Lograft client = cluster.connect(Credentials.of(cluster.userWithTopic("worker")));
+                QueueConsumer successor = cluster.admin().queue("chores")) {
+            cluster.put(AccessRule.allow("worker", Operation.READ, "group:chores"));
+            cluster.admin()
+                    .queues()
+                    .create(NewQueue.of("chores", "worker").withSetting(QueueKeys.LEASE, "600000"));
+            write("worker", "held");
+            QueueConsumer worker = client.queue("chores").subscribe();
+            Delivery held = worker.receive(Operator.WAIT).getFirst();
+
+            cluster.operator.runs("security revoke worker read group:chores");
+
+            assertThatThrownBy(() -> worker.receive(Operator.WAIT)).hasMessageContaining("GROUP_AUTHORIZATION_FAILED");
+            assertThatThrownBy(() -> held.ack().join()).hasMessageContaining("GROUP_AUTHORIZATION_FAILED");
+            assertThat(successor.subscribe().receive(Operator.WAIT).getFirst().attempt())
+                    .isEqualTo(2);
         }
     }
 

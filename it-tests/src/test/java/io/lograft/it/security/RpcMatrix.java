@@ -70,6 +70,21 @@ abstract class RpcMatrix {
             DescribeGroups | describe group:g | group_ids: "g"
             DeleteGroups | delete group:g | group_ids: "g"
             DeleteOffsets | delete group:g, read matrix | group_id: "g" partitions { topic_id: ID partitions: 0 }
+            LeaseRecords | read group:q, read matrix | start { queue: "q" } assignment { partitions { topic_id: ID } }
+            LeaseRecords | read group:q, read matrix | start { queue: "q" } settlements { partition { topic_id: ID } }
+            SettleRecords | read group:q, read matrix | queue: "q" settlements { partition { topic_id: ID } }
+            QueueHeartbeat | read group:q, describe matrix | queue: "q" topics: "matrix"
+            CreateQueue | alter-configs group:q, describe matrix | queue: "q" topics: "matrix" validate_only: true
+            AlterQueue | alter-configs group:q | queue: "q"
+            DescribeQueue | describe group:q | queue: "q"
+            CommandQueue | describe group:q, describe matrix | queue: "q" partitions { topic_id: ID partition: -1 } kind: KIND_DESCRIBE
+            CommandQueue | describe group:q, read matrix | queue: "q" partitions { topic_id: ID partition: -1 } kind: KIND_EXPLAIN
+            CommandQueue | read group:q, read matrix | queue: "q" partitions { topic_id: ID partition: -1 } kind: KIND_RETRY
+            ResetQueue | read group:q, read matrix | queue: "q" positions { partition { topic_id: ID } offset: -1 }
+            DeleteQueue | delete group:q | queue: "q"
+            Work | read group:q, read matrix | start { queue: "q" topics: "matrix" } credit: -1
+            ReceiveOne | read group:q, read matrix | queue: "q" topics: "matrix" max_wait_ms: -1
+            SettleOne | read group:q | queue: "q"
             Produce | write matrix, write transactional-id:t | batches { topic_id: ID transactional_id: "t" }
             FindTransactionCoordinator DescribeTransaction | describe transactional-id:t | transactional_id: "t"
             InitTransactions | write transactional-id:t | transactional_id: "t"
@@ -92,15 +107,17 @@ abstract class RpcMatrix {
             DescribeAccess ExplainAccess DescribeSecurity | describe cluster
             ElectLeaders ReassignPartitions UpgradeMetadata SaveMetadata | alter cluster
             DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
+            ListClients | describe cluster
+            DiagnoseBroker | describe cluster, describe-configs cluster
             DescribeMirrors | describe cluster
             CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster
             ReportCopies | brokers
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
-            Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult | brokers
+            Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult AskAboutQueue | brokers
             """);
     private static final Pattern RELAYED =
-            Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Transaction|Log)Service");
+            Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Transaction|Queue|Log)Service");
 
     private final SecureCluster cluster = SecureClusterTest.cluster();
     private final List<ManagedChannel> channels = new ArrayList<>();

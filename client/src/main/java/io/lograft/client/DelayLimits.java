@@ -1,0 +1,65 @@
+package io.lograft.client;
+
+import io.lograft.client.core.Failure;
+import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.Session;
+import io.lograft.model.ErrorCode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses a delay during which retention would delete the record. A topic's retention is looked up at its first delayed
+ * record, and again each minute. If it cannot be found out, the record is accepted. Safe for use by several threads.
+ */
+final class DelayLimits {
+    private static final Logger LOG = LoggerFactory.getLogger(DelayLimits.class);
+    private static final long LOOKUP_MS_MAX = 2_000;
+    private static final long VALID_MS = 60_000;
+    private static final long NO_LIMIT = -1;
+
+    private record Known(long retentionMs, long untilMs) {}
+
+    private final Session session;
+    private final Map<String, Known> topics = new ConcurrentHashMap<>();
+
+    DelayLimits(Session session) {
+        this.session = session;
+    }
+
+    /** Null if the record may be sent. Retention counts from the record's timestamp. */
+    Failure refusal(ProducerRecord record, long timestampMs) {
+        Known known = topics.get(record.topic());
+        if ((known == null || known.untilMs() < ClientLoop.nowMs()) && !session.isInLoop()) {
+            known = lookUp(record.topic());
+            topics.put(record.topic(), known);
+        }
+        long delayMs = record.deliverAtMs() - timestampMs;
+        return known == null || known.retentionMs() == NO_LIMIT || delayMs <= known.retentionMs()
+                ? null
+                : new Failure(
+                        ErrorCode.INVALID_REQUEST,
+                        "a delay of " + delayMs + " ms is longer than the retention.ms of topic '" + record.topic()
+                                + "', " + known.retentionMs() + ", so the record would be deleted before it is due");
+    }
+
+    private Known lookUp(String topic) {
+        Map<String, String> settings = new HashMap<>();
+        try {
+            new Operations(new AdminCalls(session, LOOKUP_MS_MAX))
+                    .topicSettings(topic)
+                    .forEach(setting -> settings.put(setting.name(), setting.value()));
+        } catch (LograftException e) {
+            LOG.debug("delays for topic {} are not checked against its retention", topic, e);
+            // Each denial is written to the brokers' audit log.
+            return new Known(NO_LIMIT, e.code().isDenial() ? Long.MAX_VALUE : ClientLoop.nowMs() + VALID_MS);
+        }
+        String retention = settings.getOrDefault("retention.ms", "");
+        boolean deletes = settings.getOrDefault("cleanup.policy", "").contains("delete");
+        return new Known(
+                deletes && retention.matches("[0-9]{1,18}") ? Long.parseLong(retention) : NO_LIMIT,
+                ClientLoop.nowMs() + VALID_MS);
+    }
+}

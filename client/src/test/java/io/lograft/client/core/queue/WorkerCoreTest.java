@@ -1,0 +1,234 @@
+package io.lograft.client.core.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.core.ClusterView;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class WorkerCoreTest {
+    private static final TopicId TOPIC = new TopicId(1, 2);
+    private static final PartitionId FIRST = new PartitionId(TOPIC, 0);
+    private static final PartitionId SECOND = new PartitionId(TOPIC, 1);
+    private static final PartitionId THIRD = new PartitionId(TOPIC, 2);
+    private static final LeaseTerms TERMS = new LeaseTerms(3_000, true, -1);
+    private static final WorkerVerdict RETRY = new WorkerVerdict(WorkerVerdict.Kind.RETRY, WorkerVerdict.BY_QUEUE, "");
+
+    private final WorkerCore<HeldRecord> core = new WorkerCore<>(500);
+    private long nowMs = 1_000;
+    private long lastNumber;
+
+    WorkerCoreTest() {
+        core.assign(Map.of(FIRST, ledBy(1)), nowMs);
+    }
+
+    @Test
+    void oneFreePlaceGoesToOneLeaderAtATimeAndThenToTheOneWithWork() {
+        core.assign(Map.of(FIRST, ledBy(1), SECOND, ledBy(2), THIRD, ledBy(3)), nowMs);
+        core.want(1);
+
+        for (int leader = 1; leader <= 3; leader++) {
+            assertThat(poll()).containsExactly("grant 1 to " + leader);
+            assertThat(poll()).isEmpty();
+            core.taken(leader, List.of(), List.of(), false, nowMs);
+        }
+        assertThat(poll()).isEmpty();
+        core.hasWork(2);
+
+        assertThat(core.needsPoll(nowMs)).isTrue();
+        assertThat(poll()).containsExactly("grant 1 to 2");
+    }
+
+    @Test
+    void aLeaderThatFailsIsLeftAloneForAWhile() {
+        core.want(1);
+        poll();
+        core.taken(1, List.of(), List.of(), true, nowMs);
+
+        assertThat(poll()).isEmpty();
+        assertThat(core.nextPollMs(nowMs)).isLessThan(nowMs + 100);
+        nowMs += 100;
+        assertThat(poll()).containsExactly("grant 1 to 1");
+    }
+
+    @Test
+    void acknowledgementsGoAsRunsAndEndOnceTheyAreStored() {
+        arrive("a", "b", "c", "d");
+        List<HeldRecord> running = List.of(next(), next(), next(), next());
+        nowMs += 100;
+        core.settle(running.get(1), WorkerVerdict.ACK, nowMs);
+        core.settle(running.get(0), WorkerVerdict.ACK, nowMs);
+        assertThat(poll()).isEmpty();
+        assertThat(core.nextPollMs(nowMs)).isEqualTo(nowMs + WorkerCore.LINGER_MS);
+        core.settle(running.get(3), WorkerVerdict.ACK, nowMs);
+        core.settle(running.get(2), RETRY, nowMs);
+
+        assertThat(poll()).containsExactly("to 1: ACK 0-1 RETRY 2-2 ACK 3-3");
+        assertThat(core.settle(running.get(0), RETRY, nowMs)).isFalse();
+        assertThat(core.isConfirmed()).isFalse();
+        core.settled(lastNumber, null, List.of(new OffsetRun(3, 3)), nowMs);
+        assertThat(poll()).containsExactly("0 stored", "1 stored", "2 stored", "3 LEASE_LOST");
+        assertThat(core.isConfirmed()).isTrue();
+    }
+
+    @Test
+    void aKeyRunsInOrderAndWhatFollowsAFailureGoesBackUntried() {
+        arrive("a", "a", "b", "a", "a");
+        HeldRecord first = next();
+        assertThat(next().offset()).isEqualTo(2);
+        assertThat(next()).isNull();
+
+        nowMs += 100;
+        core.settle(first, WorkerVerdict.ACK, nowMs);
+        core.settle(next(), RETRY, nowMs);
+
+        assertThat(next()).isNull();
+        nowMs += WorkerCore.LINGER_MS;
+        assertThat(poll()).containsExactly("to 1: ACK 0-0 RETRY 1-1 UNTRIED 3-4");
+    }
+
+    @Test
+    void recordsBehindTheirKeyFillNoPlaceAndGoBackIfTheyWaitLong() {
+        arrive("a", "a", "a", "a");
+        next();
+        core.want(3);
+        assertThat(poll()).containsExactly("grant 3 to 1");
+
+        nowMs += WorkerCore.UNBEGUN_MS_MAX;
+        poll();
+        nowMs += WorkerCore.LINGER_MS;
+        assertThat(poll()).containsExactly("to 1: UNTRIED 1-3");
+    }
+
+    @Test
+    void onlyAFastWorkerPrefetches() {
+        arrive("a", "b", "c");
+        HeldRecord slow = next();
+        nowMs += 100;
+        core.settle(slow, WorkerVerdict.ACK, nowMs);
+        HeldRecord second = next();
+        HeldRecord third = next();
+        assertThat(poll()).isEmpty();
+
+        core.settle(second, WorkerVerdict.ACK, nowMs);
+        core.settle(third, WorkerVerdict.ACK, nowMs);
+        assertThat(poll()).containsExactly("to 1: ACK 0-2", "grant 2 to 1");
+    }
+
+    @Test
+    void aNewLeaderIsShownTheLeasesAndGetsTheUnconfirmedSettlementsAgain() {
+        arrive("a", "b", "c");
+        HeldRecord done = next();
+        next();
+        next();
+        nowMs += 100;
+        core.settle(done, WorkerVerdict.ACK, nowMs);
+        nowMs += WorkerCore.LINGER_MS;
+        poll();
+        long unanswered = lastNumber;
+
+        core.assign(Map.of(FIRST, ledBy(2)), nowMs);
+        assertThat(poll()).containsExactly("to 2: reclaim 0-2 ACK 0-0");
+        core.expired(1, FIRST, List.of(new OffsetRun(1, 2)), nowMs);
+        core.settled(unanswered, null, List.of(), nowMs);
+        assertThat(poll()).isEmpty();
+        core.settled(lastNumber, null, List.of(new OffsetRun(2, 2)), nowMs);
+        assertThat(poll()).containsExactlyInAnyOrder("0 stored", "1 renewed", "2 LEASE_LOST");
+    }
+
+    @Test
+    void anOldSettlementIsNotSentForTheNextDeliveryOfItsRecord() {
+        arrive("a");
+        core.settle(next(), RETRY, nowMs);
+        poll();
+        arrive("a");
+        next();
+
+        core.disconnected(1, nowMs);
+        nowMs += 200;
+        assertThat(poll()).containsExactly("0 LEASE_LOST", "to 1: reclaim 0-0");
+    }
+
+    @Test
+    void aRunningRecordIsRenewedOnlyIfAskedAndIsLostWithoutThat() {
+        arrive("a");
+        HeldRecord record = next();
+        nowMs += 1_500;
+        assertThat(poll()).isEmpty();
+
+        core.renewByItself();
+        nowMs += 100;
+        poll();
+        nowMs += WorkerCore.LINGER_MS;
+        assertThat(poll()).containsExactly("to 1: RENEW 0-0");
+        nowMs += 1_500;
+        assertThat(poll()).containsExactly("0 LEASE_LOST");
+        assertThat(core.settle(record, WorkerVerdict.ACK, nowMs)).isFalse();
+    }
+
+    @Test
+    void nothingBeginsAfterItsLeaseHasEnded() {
+        arrive("a", "a");
+        nowMs += TERMS.leaseMs();
+
+        assertThat(next()).isNull();
+        assertThat(poll()).containsExactly("0 LEASE_LOST", "to 1: UNTRIED 1-1");
+    }
+
+    @Test
+    void aWorkerThatStopsGivesBackWhatItHasNotBegun() {
+        core.want(5);
+        poll();
+        core.stop(nowMs);
+        arrive("a", "b");
+
+        assertThat(next()).isNull();
+        assertThat(poll()).containsExactly("to 1: UNTRIED 0-1");
+    }
+
+    private static ClusterView.Partition ledBy(int broker) {
+        return new ClusterView.Partition(broker, broker);
+    }
+
+    /** Records with these keys, from offset 0 on. */
+    private void arrive(String... keys) {
+        List<HeldRecord> records = IntStream.range(0, keys.length)
+                .mapToObj(at -> new HeldRecord(
+                        FIRST, at, ByteBuffer.wrap(keys[at].getBytes(StandardCharsets.UTF_8)), 10, TERMS))
+                .toList();
+        core.taken(1, records, List.of(), false, nowMs);
+    }
+
+    private HeldRecord next() {
+        return core.next(nowMs);
+    }
+
+    private List<String> poll() {
+        return core.poll(nowMs).stream().map(this::text).toList();
+    }
+
+    private String text(WorkerEffect<HeldRecord> effect) {
+        if (effect instanceof WorkerEffect.Grant<HeldRecord> grant) {
+            return "grant " + grant.records() + " to " + grant.leader();
+        }
+        if (effect instanceof WorkerEffect.Ended<HeldRecord> ended) {
+            return ended.record().offset() + " "
+                    + (ended.failure() == null ? "stored" : ended.failure().code());
+        }
+        if (effect instanceof WorkerEffect.Settle<HeldRecord> settle) {
+            lastNumber = settle.number();
+            StringBuilder text = new StringBuilder("to " + settle.leader() + ":");
+            settle.reclaim().forEach(run -> text.append(" reclaim " + run.first() + "-" + run.last()));
+            settle.spans()
+                    .forEach(said -> text.append(" " + said.verdict().kind() + " " + said.first() + "-" + said.last()));
+            return text.toString();
+        }
+        return ((WorkerEffect.Renewed<HeldRecord>) effect).record().offset() + " renewed";
+    }
+}
