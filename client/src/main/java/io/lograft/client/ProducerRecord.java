@@ -36,7 +36,13 @@ public final class ProducerRecord {
     private final long deliverAtMs;
 
     private ProducerRecord(
-            String topic, int partition, byte[] key, byte[] value, List<RecordHeader> headers, long timestampMs, long deliverAtMs) {
+            String topic,
+            int partition,
+            byte[] key,
+            byte[] value,
+            List<RecordHeader> headers,
+            long timestampMs,
+            long deliverAtMs) {
         this.deliverAtMs = deliverAtMs;
         this.topic = Objects.requireNonNull(topic, "topic");
         this.partition = partition;

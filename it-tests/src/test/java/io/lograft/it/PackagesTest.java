@@ -105,7 +105,8 @@ class PackagesTest {
             assertThat(program.process().waitFor(WAIT.toSeconds(), TimeUnit.SECONDS))
                     .as(program::output)
                     .isTrue();
-            assertThat(program.output()).contains("publishing is retried", "reading is retried", "working is retried", "passed");
+            assertThat(program.output())
+                    .contains("publishing is retried", "reading is retried", "working is retried", "passed");
             assertThat(program.process().exitValue()).as(program::output).isZero();
         }
     }
@@ -128,11 +129,11 @@ class PackagesTest {
             operator.runs("topic create " + language + "-out -p 1 -r 3");
             operator.runs("topic create " + language + "-odd -p 1 -r 3");
         }
-        try (Lograft cluster = Lograft.connect(
-                LograftOptions.of(brokers.bootstrap()), Credentials.of(security.resolve("admin")))) {
+        try (Lograft cluster = Lograft.connect(LograftOptions.of(brokers.bootstrap()), Credentials.of(security))) {
             for (String language : List.of("python", "node")) {
                 cluster.queues()
-                        .create(NewQueue.of(language + "-work", language + "-in").withKeyOrder());
+                        .create(NewQueue.of(language + "-work", language + "-in")
+                                .withKeyOrder());
             }
         }
         return operator;

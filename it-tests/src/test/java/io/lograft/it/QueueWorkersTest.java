@@ -95,7 +95,8 @@ class QueueWorkersTest {
         };
 
         List<QueueConsumer> workers = List.of(
-                cluster.queue("sdk-ordered").subscribe(), cluster.queue("sdk-ordered").subscribe("jobs"));
+                cluster.queue("sdk-ordered").subscribe(),
+                cluster.queue("sdk-ordered").subscribe("jobs"));
         List<CompletableFuture<Void>> runs = workers.stream()
                 .map(worker -> CompletableFuture.runAsync(() -> worker.process(4, handler), Thread.ofVirtual()::start))
                 .toList();
@@ -170,15 +171,16 @@ class QueueWorkersTest {
         }
         var stream = LogServiceGrpc.newBlockingV2Stub(channel).work();
         WorkRequest.Builder first = WorkRequest.newBuilder().setCredit(1);
-        stream.write(first.setStart(
-                        WorkRequest.Start.newBuilder().setQueue("plain").addTopics("jobs"))
-                .build());
+        stream.write(
+                first.setStart(WorkRequest.Start.newBuilder().setQueue("plain").addTopics("jobs"))
+                        .build());
         assertThat(stream.read()).isEqualTo(WorkResponse.getDefaultInstance());
 
         WorkDelivery delivery = stream.read().getDeliveries(0);
         assertThat(delivery.getRecord().getOffset()).isZero();
         stream.write(WorkRequest.newBuilder()
-                .addSettle(WorkRequest.Settle.newBuilder().setId(delivery.getId()).setAction(WorkAction.WORK_ACTION_ACK))
+                .addSettle(
+                        WorkRequest.Settle.newBuilder().setId(delivery.getId()).setAction(WorkAction.WORK_ACTION_ACK))
                 .build());
         assertThat(stream.read().getSettledList())
                 .containsExactly(
@@ -187,6 +189,7 @@ class QueueWorkersTest {
         assertThat(stream.read().getDeliveries(0).getRecord().getOffset()).isEqualTo(1);
         assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(dueMs);
         stream.halfClose();
+        assertThat(stream.read().getLostList()).containsExactly(2L);
         assertThat(stream.read()).isNull();
 
         ReceiveOneResponse again = calls.receiveOne(ReceiveOneRequest.newBuilder()

@@ -23,6 +23,7 @@ import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.wire.GrpcErrors;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Stands outside the gate, whose listener takes events from any thread. Safe for use by several threads.
  */
 public final class CallBudgets extends ServerTransportFilter implements ServerInterceptor {
+    private static final Set<String> GIVING_RECORDS =
+            Set.of("Fetch", "Subscribe", "FetchOne", "LeaseRecords", "Work", "ReceiveOne");
     private static final Attributes.Key<Place> PLACE = Attributes.Key.create("place");
     private static final long RETRY_MS = 100;
     /** Smaller messages are covered by what each open call is charged, and by gRPC's own flow control. */
@@ -175,8 +178,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
             this.place = place;
             this.isOfSeat = place.equals(call.getAttributes().get(PLACE));
             this.isUnary = call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
-            this.givesRecords =
-                    method.endsWith("/Fetch") || method.endsWith("/Subscribe") || method.endsWith("/FetchOne");
+            this.givesRecords = GIVING_RECORDS.contains(method.substring(method.lastIndexOf('/') + 1));
             MethodDescriptor<?, ?> served = RelayRegistry.served(call.getMethodDescriptor());
             this.countsRequest = served.getType() == MethodDescriptor.MethodType.UNARY
                     && !LogServiceGrpc.SERVICE_NAME.equals(served.getServiceName());

@@ -98,9 +98,7 @@ abstract class RevocationCases {
         try (Lograft client = cluster.connect(Credentials.of(cluster.userWithTopic("worker")));
                 QueueConsumer successor = cluster.admin().queue("chores")) {
             cluster.put(AccessRule.allow("worker", Operation.READ, "group:chores"));
-            cluster.admin()
-                    .queues()
-                    .create(NewQueue.of("chores", "worker").withSetting(QueueKeys.LEASE, "600000"));
+            cluster.admin().queues().create(NewQueue.of("chores", "worker").withSetting(QueueKeys.LEASE, "600000"));
             write("worker", "held");
             QueueConsumer worker = client.queue("chores").subscribe();
             Delivery held = worker.receive(Operator.WAIT).getFirst();
