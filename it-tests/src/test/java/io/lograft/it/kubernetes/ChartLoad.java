@@ -6,6 +6,7 @@ import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
 import io.lograft.client.NewTopic;
+import io.lograft.it.Eventually;
 import io.lograft.it.ReplicatedTopics;
 import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
@@ -84,6 +85,11 @@ final class ChartLoad implements AutoCloseable {
         Path user = Path.of(arguments[0]);
         String topic = arguments[1];
         try (Lograft cluster = Lograft.connect(LograftOptions.of(arguments[2]), Credentials.of(user))) {
+            // The first TLS handshakes of a new process can outlast a request on a busy machine.
+            Eventually.holds(
+                    WAIT_MAX,
+                    "the cluster answers",
+                    () -> !cluster.admin().describeCluster().brokers().isEmpty());
             ReplicatedTopics.create(
                     cluster.admin(), NewTopic.of(topic).withPartitions(6).withReplication(3));
             try (RecordLoad sdk = RecordLoad.start(cluster, topic, SHAPE);
