@@ -116,6 +116,23 @@ type Progress = {
   memberId: string | null;
   hasFinding: boolean;
 };
+type QueueCounts = Record<
+  "lag" | "ready" | "leased" | "waiting" | "delayed" | "behind" | "dying" | "dead" | "expired" | "oldestAgeMs",
+  number | null
+>;
+type QueuePartition = QueueCounts & { topic: string; partition: number; startOffset: number | null };
+type Holdup = {
+  topic: string;
+  partition: number;
+  offset: number;
+  shownKey: string | null;
+  keyBase64: string | null;
+  state: string;
+  waitsFor: string;
+  failedAttempts: number;
+  behind: number;
+  reason: string | null;
+};
 
 /** By path below /api/. The file of another page may declare more of this interface. */
 interface Answers {
@@ -166,6 +183,26 @@ interface Answers {
     denials: Record<"reset" | "delete", Denial>;
     members: { memberId: string; clientId: string; host: string; partitionCount: number }[];
   };
+  queues: Paged<QueueCounts & { queue: string; topics: string[]; workerCount: number; failure: string | null }> & {
+    denial: Denial;
+  };
+  queue: Paged<QueuePartition> &
+    QueueCounts & {
+      rules: string;
+      deadLetterTopic: string | null;
+      settings: Record<string, string>;
+      workers: { memberId: string; clientId: string; host: string; topics: string[] }[];
+      findings: Finding[];
+      holdups: Holdup[];
+      denials: Record<"read" | "configure" | "delete", Denial>;
+    };
+  "queue-reset-plan": { moves: { partition: string; after: number }[]; offsets: string };
+  "create-queue": object;
+  "configure-queue": object;
+  "retry-queue": { retried: number };
+  "redrive-queue": { outcome: string };
+  "reset-queue": object;
+  "delete-queue": object;
   transactions: Paged<Transaction>;
   mirrors: Paged<MirrorSummary>;
   mirror: MirrorSummary & Paged<MirrorCopy>;

@@ -4,6 +4,7 @@ import { clients } from "./clients.js";
 import { broker, cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
 import { mirror, mirrors } from "./mirrors.js";
+import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
 import { topic, topicSettings } from "./topic.js";
 import { moves, topics } from "./topics.js";
@@ -23,6 +24,7 @@ export const MENU = {
   Events: { events },
   Transactions: { transactions },
   Clients: { clients },
+  Queues: { queues, queue },
   Access: { users, acls, quotas },
   Mirrors: { mirrors, mirror },
 };

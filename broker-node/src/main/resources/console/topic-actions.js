@@ -59,7 +59,7 @@ export const topicActions = (topic, { denials, total }) => [
       el(
         "p",
         { class: "banner warn" },
-        `The topic has ${amount(total, "partition")}. Partitions cannot be removed again, and keys will go to other partitions than before.`,
+        `The topic has ${amount(total, "partition")}. Partitions cannot be removed again, and keys will go to other partitions than before. In a queue with order by key, new records may overtake unfinished ones.`,
       ),
       field("Partitions in all", "partitions", { partitions: String(total + 1) }, "number"),
     ],

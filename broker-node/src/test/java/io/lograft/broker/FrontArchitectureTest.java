@@ -483,6 +483,7 @@ final class FrontArchitectureTest {
             ROOT + "report",
             "io.lograft.client",
             "io.lograft.client.group",
+            "io.lograft.client.queue",
             "io.lograft.client.storage",
             METADATA,
             RECORD,

@@ -10,6 +10,7 @@ import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.migration.KafkaCommand;
 import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
+import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
@@ -26,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +112,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("produce", ProduceCommand::new);
         nouns.put("consume", ConsumeCommand::new);
         nouns.put("group", GroupCommand::new);
+        nouns.put("queue", QueueCommands::new);
         nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);
@@ -223,11 +226,14 @@ public final class Main implements Callable<Integer> {
     /** The words for the parser. It reads {@code @FILE} as a file of arguments, and takes one @ off {@code @@TEXT}. */
     private static String[] words(String[] args, CommandLine commandLine) {
         String[] words = FamiliarNames.translate(asked(args), commandLine.getCommandSpec());
+        boolean isForProgram = false;
         for (int i = 0; i < words.length && commandLine.isExpandAtFiles(); i++) {
+            // The words of a worker's command, such as curl's "@body.json", are that program's own.
+            isForProgram |= words[i].equals("--") && List.of(words).subList(0, i).contains("work");
             if (words[i].startsWith("@")) {
                 File file = new File(words[i].replaceFirst("^@+", ""));
                 boolean isText = i > 0 && words[i - 1].matches("--[a-z-]*(separator|delimiter|marker|format)");
-                words[i] = isText || !file.exists() || file.isDirectory() ? "@" + words[i] : words[i];
+                words[i] = isForProgram || isText || !file.exists() || file.isDirectory() ? "@" + words[i] : words[i];
             }
         }
         return words;

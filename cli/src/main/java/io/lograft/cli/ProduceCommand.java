@@ -78,6 +78,13 @@ final class ProduceCommand extends ClusterVerb {
     @Option(names = "--header", paramLabel = "K=V", description = "A header of every record; may be repeated.")
     private List<String> headers = new ArrayList<>();
 
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            converter = TimeSpan.class,
+            description = "Queues deliver each record only after this time, such as 10m. Consumers see it at once.")
+    private Duration delay;
+
     @Option(names = "--acks", paramLabel = "all|leader|none", defaultValue = "all", description = "Default: all.")
     private Acks acks;
 
@@ -116,6 +123,9 @@ final class ProduceCommand extends ClusterVerb {
         context.checkTopic(cluster, topic);
         if (partition != null) {
             CliContext.partition(topic, partition);
+        }
+        if (delay != null) {
+            DelayCheck.check(cluster.admin(), topic, delay, context.err());
         }
         StoppableInput stdin = new StoppableInput(System.in);
         LineReader lines = new LineReader(new SavedText(stdin), stdin::isStopped);
@@ -197,7 +207,7 @@ final class ProduceCommand extends ClusterVerb {
     }
 
     private void send(Producer producer, ProducerRecord record, long lineNumber) {
-        producer.send(record, (written, failure) -> {
+        producer.send(delay == null ? record : record.deliverAfter(delay), (written, failure) -> {
             if (failure == null) {
                 acknowledged.incrementAndGet();
             } else {

@@ -1,6 +1,7 @@
 package io.lograft.cli;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueGroups;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
@@ -205,7 +206,17 @@ final class TopicCommand extends NounCommand {
                 context.err()
                         .println("note: records with a key may now go to a different partition than earlier records"
                                 + " with that key");
-            });
+            }).then(() -> warnOfQueues(context, cluster));
+        }
+
+        /** The partitions exist by now, so a failure of this question must not fail the command. */
+        private void warnOfQueues(CliContext context, Lograft cluster) {
+            try {
+                QueueGroups.orderWarning(cluster.admin(), name)
+                        .ifPresent(warning -> context.err().println("warning: " + warning));
+            } catch (LograftException unknown) {
+                context.err().println("note: queues were not checked for order by key: " + unknown.getMessage());
+            }
         }
     }
 

@@ -41,6 +41,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.diagnostics",
                     "io.lograft.cli.group",
                     "io.lograft.cli.mirror",
+                    "io.lograft.cli.queue",
                     "io.lograft.cli.reassign",
                     "io.lograft.cli.transaction")
             .should()
@@ -51,6 +52,7 @@ final class CliArchitectureTest {
                     SCHEMA,
                     "io.lograft.client",
                     "io.lograft.client.group",
+                    "io.lograft.client.queue",
                     "io.lograft.client.reassign",
                     "io.lograft.client.storage",
                     "io.lograft.metadata.placement",

@@ -3,6 +3,7 @@ package io.lograft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.lograft.cli.queue.CannedQueue;
 import io.lograft.cli.transaction.FakeTransactionalIds;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
@@ -48,6 +49,7 @@ class EveryCommandTest {
         TOPICS,
         REPLICAS,
         GROUPS,
+        QUEUES,
         TRANSACTIONS
     }
 
@@ -161,6 +163,17 @@ class EveryCommandTest {
                 new Row(Cluster.GROUPS, "group describe 客户", "group 客户: Empty"),
                 new Row(Cluster.GROUPS, "group reset-offsets 客户 --to-earliest --execute", "größe"),
                 new Row(Cluster.GROUPS, "group delete 客户", "客户"),
+                new Row(Cluster.QUEUES, "queue create 邮件 --topic größe --no-dead-letter", "created queue 邮件 on größe"),
+                new Row(Cluster.QUEUES, "queue alter 邮件 --attempts 3", "order by key; 3 attempts, without pauses"),
+                new Row(Cluster.QUEUES, "queue list", "größe   key"),
+                new Row(Cluster.QUEUES, "queue describe 邮件 --settings", "share.order"),
+                new Row(Cluster.QUEUES, "queue explain 邮件", "waits for key \"ä\" (offset 0 of größe-0)"),
+                new Row(Cluster.QUEUES, "queue retry 邮件 --key ä", "1 record is ready again\n"),
+                new Row(Cluster.QUEUES, "queue redrive 邮件", "has no dead-letter topic", 1),
+                new Row(Cluster.QUEUES, "queue reset 邮件 --to-latest --execute", "größe          0    0    1\n"),
+                new Row(Cluster.QUEUES, "queue delete 邮件", "deleted queue 邮件\n"),
+                new Row(Cluster.QUEUES, "queue work 邮件 --concurrency 0 -- true", "must be from 1 to", 2),
+                new Row(Cluster.QUEUES, "group describe 邮件", "use lograft queue describe '邮件'", 1),
                 new Row(Cluster.TRANSACTIONS, "transaction list", "größe"),
                 new Row(Cluster.TRANSACTIONS, "transaction describe größe", "transactional id größe: Ongoing"),
                 new Row(Cluster.TRANSACTIONS, "transaction abort größe", "aborted the transaction of größe"),
@@ -359,11 +372,18 @@ class EveryCommandTest {
             return cluster;
         }
         FakeGroupAdmin groups = new FakeGroupAdmin();
-        FakeCluster cluster = kind == Cluster.GROUPS ? groups.cluster(1) : new FakeCluster(1);
+        FakeCluster cluster = switch (kind) {
+            case GROUPS -> groups.cluster(1);
+            case QUEUES -> groups.clusterWith(new CannedQueue("größe"));
+            default -> new FakeCluster(1);
+        };
         cluster.createTopic("größe", 1);
         try (Lograft writing = Lograft.connect(cluster.bootstrap());
                 Producer producer = writing.producer()) {
             producer.send(ProducerRecord.of("größe", "ä", "ö")).join();
+        }
+        if (kind == Cluster.QUEUES) {
+            groups.group("邮件", "share", 1);
         }
         if (kind == Cluster.GROUPS) {
             groups.group("客户", "consumer", 1);

@@ -36,6 +36,16 @@ final class ConsoleApi {
         changes.put("delete-offsets", visit -> new GroupActions(visit).deleteOffsets());
         changes.put("delete-group", visit -> new GroupActions(visit).delete());
 
+        views.put("queues", visit -> new QueuePages(visit).list());
+        views.put("queue", visit -> new QueuePages(visit).queue());
+        views.put("queue-reset-plan", visit -> new QueueActions(visit).resetPlan());
+        changes.put("create-queue", visit -> new QueueActions(visit).create());
+        changes.put("configure-queue", visit -> new QueueActions(visit).configure());
+        changes.put("retry-queue", visit -> new QueueActions(visit).retry());
+        changes.put("redrive-queue", visit -> new QueueActions(visit).redrive());
+        changes.put("reset-queue", visit -> new QueueActions(visit).reset());
+        changes.put("delete-queue", visit -> new QueueActions(visit).delete());
+
         views.put("transactions", visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
 
         views.put("mirrors", visit -> new MirrorPages(visit).list());

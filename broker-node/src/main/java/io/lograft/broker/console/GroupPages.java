@@ -6,6 +6,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.report.Explanations;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueGroups;
 import io.lograft.client.ClusterHistory;
 import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupDescription;
@@ -26,7 +27,7 @@ record GroupPages(Visit visit) {
     Map<String, Object> list() {
         Groups groups = visit.admin().groups();
         Query query = visit.query();
-        List<GroupListing> listed = groups.list().stream()
+        List<GroupListing> listed = QueueGroups.withoutQueues(groups.list()).stream()
                 .filter(group -> query.admits(group.groupId()))
                 .toList();
         List<String> shown =
@@ -61,6 +62,9 @@ record GroupPages(Visit visit) {
 
     Map<String, Object> group(GroupSamples samples) {
         GroupDescription group = visit.admin().groups().describe(visit.query().text("group"));
+        if (QueueGroups.isQueue(group.kind())) {
+            throw QueueGroups.refusal(group.groupId(), "describe");
+        }
         List<Finding> findings = explain(group, samples);
         Set<TopicPartition> troubled = findings.stream()
                 .flatMap(finding -> finding.partitions().stream())

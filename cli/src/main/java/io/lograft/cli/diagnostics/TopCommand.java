@@ -1,5 +1,6 @@
 package io.lograft.cli.diagnostics;
 
+import io.lograft.broker.report.QueueGroups;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.Result;
@@ -113,7 +114,7 @@ public final class TopCommand extends ClusterVerb {
     }
 
     private List<TopView.GroupRow> groups(Groups groups) {
-        List<GroupListing> listed = groups.list();
+        List<GroupListing> listed = QueueGroups.withoutQueues(groups.list());
         Map<String, OptionalLong> lags =
                 groups.lags(listed.stream().map(GroupListing::groupId).toList());
         Map<String, Double> rates = isOnce

@@ -6,11 +6,11 @@ import io.lograft.cli.Result;
 import java.util.List;
 
 /** The output of {@code explain}. */
-final class FindingsResult {
+public final class FindingsResult {
     private FindingsResult() {}
 
     /** The findings about a subject, or that there are none. */
-    static Result of(String subject, List<Finding> findings) {
+    public static Result of(String subject, List<Finding> findings) {
         return Result.of(
                 Json.object(
                         "subject",

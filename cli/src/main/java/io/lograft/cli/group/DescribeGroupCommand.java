@@ -1,6 +1,7 @@
 package io.lograft.cli.group;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueGroups;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.Result;
@@ -33,6 +34,9 @@ final class DescribeGroupCommand extends ClusterVerb {
     @Override
     protected Result run(CliContext context, Lograft cluster) {
         GroupDescription described = cluster.admin().groups().describe(group.id());
+        if (QueueGroups.isQueue(described.kind())) {
+            throw QueueGroups.refusal(described.groupId(), "describe");
+        }
         return Result.of(json(described), out -> print(out, described));
     }
 

@@ -1,13 +1,17 @@
 package io.lograft.cli.group;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueGroups;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.explain.ExplainGroupCommand;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -46,7 +50,8 @@ public final class GroupCommand implements Callable<Integer> {
     static final class ListGroups extends ClusterVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
-            List<GroupListing> groups = cluster.admin().groups().list();
+            List<GroupListing> all = cluster.admin().groups().list();
+            List<GroupListing> groups = QueueGroups.withoutQueues(all);
             Map<String, OptionalLong> lags = cluster.admin()
                     .groups()
                     .lags(groups.stream().map(GroupListing::groupId).toList());
@@ -68,7 +73,14 @@ public final class GroupCommand implements Callable<Integer> {
                                     "coordinator", group.coordinator(),
                                     "lag", DescribeGroupCommand.orNull(lags.get(group.groupId()))))
                             .toList(),
-                    table);
+                    out -> {
+                        out.print(table);
+                        if (all.size() > groups.size()) {
+                            context.err()
+                                    .println("note: lograft queue list shows "
+                                            + Amount.of(all.size() - groups.size(), "queue"));
+                        }
+                    });
         }
     }
 
@@ -84,7 +96,13 @@ public final class GroupCommand implements Callable<Integer> {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             String group = name.id();
-            cluster.admin().groups().delete(group);
+            try {
+                cluster.admin().groups().delete(group);
+            } catch (LograftException refused) {
+                throw refused.code() == ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+                        ? QueueGroups.refusal(group, "delete")
+                        : refused;
+            }
             return Result.of(Json.object("deleted", group), "deleted group " + group);
         }
     }

@@ -2,6 +2,8 @@ package io.lograft.cli.group;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionList;
+import io.lograft.broker.report.QueueGroups;
+import io.lograft.broker.report.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ClusterVerb;
@@ -51,7 +53,6 @@ import picocli.CommandLine.Option;
         footer = {"", "Example:", "  lograft group reset-offsets billing --topic orders:3 --to-earliest --dry-run"})
 final class ResetOffsetsCommand extends ClusterVerb {
     private static final Pattern TOPIC = Pattern.compile("([^:]+)(?::([0-9]{1,9}(?:,[0-9]{1,9})*))?");
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@%+=,-]+");
 
     @Mixin
     private GroupName group;
@@ -283,12 +284,16 @@ final class ResetOffsetsCommand extends ClusterVerb {
                 .toList();
     }
 
-    /** Refuses a group with members before the user is asked to confirm, or told that the group is unknown. */
+    /** Refuses a queue, or a group with members, before the user is asked to confirm, or told that the group is unknown. */
     private static void checkUnused(Lograft cluster, String id) {
         cluster.admin().groups().list().stream()
-                .filter(listed -> listed.groupId().equals(id) && listed.memberCount() > 0)
+                .filter(listed -> listed.groupId().equals(id))
+                .filter(listed -> listed.memberCount() > 0 || QueueGroups.isQueue(listed.kind()))
                 .findFirst()
                 .ifPresent(listed -> {
+                    if (QueueGroups.isQueue(listed.kind())) {
+                        throw QueueGroups.refusal(id, "reset");
+                    }
                     throw new LograftException(
                             ErrorCode.GROUP_NOT_EMPTY,
                             "group " + id + " has " + Amount.of(listed.memberCount(), "member")
@@ -326,16 +331,12 @@ final class ResetOffsetsCommand extends ClusterVerb {
         String standard = context.environment().getOrDefault("LOGRAFT_BOOTSTRAP", "localhost:7400");
         String command = context.bootstrap().equals(standard)
                 ? "lograft group "
-                : "lograft --bootstrap " + quoted(context.bootstrap()) + " group ";
+                : "lograft --bootstrap " + TerminalText.shellWord(context.bootstrap()) + " group ";
         if (!before.isEmpty()) {
-            return Optional.of(command + "reset-offsets " + quoted(id) + " --to-offsets " + PartitionList.write(before)
+            return Optional.of(command + "reset-offsets " + TerminalText.shellWord(id) + " --to-offsets " + PartitionList.write(before)
                     + " --execute");
         }
-        return isNewGroup ? Optional.of(command + "delete " + quoted(id)) : Optional.empty();
-    }
-
-    private static String quoted(String word) {
-        return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+        return isNewGroup ? Optional.of(command + "delete " + TerminalText.shellWord(id)) : Optional.empty();
     }
 
     private Map<String, Object> json(String id, Plan plan, boolean isChanged, Optional<String> undo) {

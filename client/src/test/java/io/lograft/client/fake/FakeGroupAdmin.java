@@ -60,6 +60,12 @@ public final class FakeGroupAdmin {
         return cluster;
     }
 
+    /** The same with one broker, which has this service too. */
+    public synchronized FakeCluster clusterWith(BindableService more) {
+        cluster = new FakeCluster(1, broker -> List.of(new Service(broker), more));
+        return cluster;
+    }
+
     /** Makes a group without members. */
     public synchronized void group(String groupId, String kind, int coordinator) {
         groups.put(

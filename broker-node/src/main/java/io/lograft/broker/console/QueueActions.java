@@ -1,0 +1,87 @@
+package io.lograft.broker.console;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.PartitionList;
+import io.lograft.broker.report.QueueWords;
+import io.lograft.client.group.OffsetTarget;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueKeys;
+import io.lograft.client.queue.Queues;
+import io.lograft.model.TopicPartition;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The changes of queues. */
+record QueueActions(Queues queues, String queue, Query query) {
+
+    QueueActions(Visit visit) {
+        this(visit.cluster().queues(), visit.query().required("queue"), visit.query());
+    }
+
+    Map<String, Object> create() {
+        NewQueue wanted =
+                NewQueue.of(queue, List.of(query.required("topics").strip().split("[,\\s]+", 0)));
+        if (!query.text("order").isEmpty()) {
+            wanted = wanted.withSetting(QueueKeys.ORDER, query.text("order"));
+        }
+        if (!query.text("attempts").isEmpty()) {
+            wanted = wanted.withAttempts(query.count("attempts", 0));
+        }
+        for (Map.Entry<String, String> setting : query.pairs("settings")) {
+            wanted = wanted.withSetting(setting.getKey(), setting.getValue().strip());
+        }
+        if (!queues.create(wanted)) {
+            throw new IllegalArgumentException("queue '" + queue + "' exists already");
+        }
+        return Json.object();
+    }
+
+    Map<String, Object> configure() {
+        queues.alter(queue, Map.of(query.required("setting"), query.text("to").strip()), List.of());
+        return Json.object();
+    }
+
+    /** The key is in Base64. Without one, all pauses end. */
+    Map<String, Object> retry() {
+        return Json.object(
+                "retried",
+                query.values().containsKey("key")
+                        ? queues.retry(queue, Base64.getDecoder().decode(query.text("key")))
+                        : queues.retry(queue));
+    }
+
+    Map<String, Object> redrive() {
+        return Json.object("outcome", QueueWords.redriven(queues.redrive(queue)));
+    }
+
+    /** The planned offsets, and the argument with which {@link #reset} goes to exactly those. */
+    Map<String, Object> resetPlan() {
+        OffsetTarget target = switch (query.text("to")) {
+            case "earliest" -> OffsetTarget.earliest();
+            case "latest" -> OffsetTarget.latest();
+            case "time" -> OffsetTarget.timestamp(Instant.ofEpochMilli(query.number("time")));
+            default -> throw new IllegalArgumentException("to must be one of earliest, latest, time");
+        };
+        Map<TopicPartition, Long> plan = new TreeMap<>(queues.planReset(queue, target, List.of()));
+        return Json.object(
+                "moves",
+                plan.entrySet().stream()
+                        .map(move -> Json.object("partition", move.getKey().toString(), "after", move.getValue()))
+                        .toList(),
+                "offsets",
+                PartitionList.write(plan));
+    }
+
+    Map<String, Object> reset() {
+        queues.reset(queue, PartitionList.parse(query.required("offsets")));
+        return Json.object();
+    }
+
+    Map<String, Object> delete() {
+        queues.delete(queue);
+        return Json.object();
+    }
+}

@@ -1,0 +1,41 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.util.Comparator;
+import java.util.List;
+
+/** An unfinished record of a queue, with its partition. */
+public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) {
+    private static final int SHOWN_MAX = 20;
+    private static final Comparator<QueueHoldup> WORST_FIRST = Comparator.<QueueHoldup, Boolean>comparing(
+                    holdup -> holdup.held.attempts() > 0)
+            .thenComparingLong(holdup -> holdup.held.behind())
+            .thenComparingInt(holdup -> holdup.held.attempts())
+            .reversed();
+
+    /** Of all partitions: first those that have failed, and among them those with the most records behind them. */
+    public static List<QueueHoldup> worst(QueueDescription explained) {
+        return explained.partitions().stream()
+                .flatMap(progress ->
+                        progress.holdups().stream().map(held -> new QueueHoldup(progress.partition(), held)))
+                .sorted(WORST_FIRST)
+                .limit(SHOWN_MAX)
+                .toList();
+    }
+
+    /** What the record waits for, such as "next attempt in 4 s". */
+    public String waitsFor(long nowMs) {
+        String left = Amount.ofSeconds(Math.ceilDiv(Math.max(0, held.untilMs() - nowMs), 1000));
+        return switch (held.cause()) {
+            case "LEASED" ->
+                "with worker " + held.member() + " for "
+                        + Amount.ofSeconds(Math.max(0, nowMs - held.sinceMs()) / 1000);
+            case "WAITING" -> "next attempt in " + left;
+            case "DELAYED" -> "due in " + left;
+            case "DYING" -> "its dead letter is not written yet";
+            default -> "ready for a worker";
+        };
+    }
+}

@@ -1,0 +1,99 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.client.queue.QueueKeys;
+import io.lograft.client.queue.Queues;
+import io.lograft.model.Amount;
+import io.lograft.model.SettingUnit;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** A queue's settings and its records' keys, as people read them. Pure. */
+public final class QueueWords {
+    private static final int KEY_CHARS_MAX = 100;
+
+    private QueueWords() {}
+
+    public static boolean isOrdered(QueueDescription queue) {
+        return "key".equalsIgnoreCase(queue.settings().get(QueueKeys.ORDER));
+    }
+
+    public static Optional<String> deadLetterTopic(QueueDescription queue) {
+        return Optional.ofNullable(queue.settings().get(QueueKeys.DEAD_LETTER_TOPIC))
+                .filter(name -> !name.isEmpty());
+    }
+
+    /** Such as "order by key; 10 attempts, with pauses from 1 s to 5 min; dead letters in dlq.billing". */
+    public static String rules(QueueDescription queue) {
+        long attempts = number(queue, QueueKeys.ATTEMPTS);
+        long longestMs = number(queue, QueueKeys.BACKOFF_MAX);
+        long firstMs = Math.min(number(queue, QueueKeys.BACKOFF), longestMs);
+        String pauses = firstMs == 0
+                ? ", without pauses"
+                : firstMs == longestMs
+                        ? ", with pauses of " + time(firstMs)
+                        : ", with pauses from " + time(firstMs) + " to " + time(longestMs);
+        return (isOrdered(queue) ? "order by key; " : "no order; ")
+                + Amount.of(attempts, "attempt")
+                + (attempts == 1 ? "" : pauses)
+                + deadLetterTopic(queue)
+                        .map(topic -> "; dead letters in " + topic)
+                        .orElse("; no dead letters");
+    }
+
+    private static long number(QueueDescription queue, String key) {
+        return SettingUnit.of(key).parse(queue.settings().getOrDefault(key, "0"));
+    }
+
+    private static String time(long ms) {
+        if (ms % 3_600_000 == 0) {
+            return ms / 3_600_000 + " h";
+        }
+        if (ms % 60_000 == 0) {
+            return ms / 60_000 + " min";
+        }
+        return ms % 1000 == 0 ? ms / 1000 + " s" : ms + " ms";
+    }
+
+    /** The outcome of a redrive. */
+    public static String redriven(Queues.Redriven outcome) {
+        long left = outcome.deadLetters() - outcome.offered();
+        return outcome.deadLetters() == 0
+                ? "there are no new dead letters"
+                : Amount.past(outcome.offered(), "record") + " offered again"
+                        + (left == 0
+                                ? ""
+                                : "; " + Amount.past(left, "dead letter")
+                                        + " skipped, as the record is deleted or is unfinished already");
+    }
+
+    /** The key's text, or {@code base64:…} for other bytes. A long one is cut. */
+    public static String key(ByteBuffer key) {
+        String whole = text(key).orElseGet(() -> "base64:" + QueueJson.base64(key));
+        return whole.length() > KEY_CHARS_MAX ? whole.substring(0, KEY_CHARS_MAX) + "…" : whole;
+    }
+
+    /** The option that names this key on a command line. Empty for a key that is too long to be typed. */
+    static Optional<String> keyOption(ByteBuffer key) {
+        return key.remaining() > KEY_CHARS_MAX
+                ? Optional.empty()
+                : Optional.of(text(key)
+                        .filter(text -> text.equals(TerminalText.escapeLine(text)))
+                        .map(text -> "--key=" + TerminalText.shellWord(text))
+                        .orElseGet(() -> "--key-base64=" + QueueJson.base64(key)));
+    }
+
+    /** Empty if the bytes are not UTF-8. */
+    public static Optional<String> text(ByteBuffer bytes) {
+        try {
+            return Optional.of(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(bytes.duplicate())
+                    .toString());
+        } catch (CharacterCodingException binary) {
+            return Optional.empty();
+        }
+    }
+}

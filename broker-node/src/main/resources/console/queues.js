@@ -1,0 +1,132 @@
+// The pages about queues.
+import { action, actions } from "./actions.js";
+import { behind, el, field, figures, findings, heading, link, pager, search, table } from "./elements.js";
+import { count } from "./format.js";
+import { changeSetting, createQueue, queueActions, retryKey } from "./queue-actions.js";
+import { feed } from "./requests.js";
+
+/** @import { Page } from "./requests.js" */
+
+/** @param {QueueCounts} counts */
+const oldest = ({ oldestAgeMs }) => behind(oldestAgeMs ? Math.round(oldestAgeMs / 1000) : null);
+
+/** @param {string} text @param {{ topic: string, partition: number }} place @param {number | null} offset */
+const toRecord = (text, { topic, partition }, offset) =>
+  link(text, "records", { topic, partition: String(partition), from: String(offset ?? "") });
+
+/** @type {Page} */
+export const queues = (params, left) => {
+  const { failure, part } = feed("queues", params, left);
+  return [
+    heading(
+      "Queues",
+      "",
+      part((answer) => [actions(createQueue(answer.denial))]),
+    ),
+    search("queues", {}, field("Name", "filter", params)),
+    failure,
+    part((answer) => [
+      table(
+        answer.rows,
+        {
+          Queue: (one) => link(one.queue, "queue", { queue: one.queue }),
+          Topics: (one) => one.topics.join(", ") || "–",
+          "#Workers": (one) => count(one.workerCount),
+          "#Unfinished": (one) => count(one.lag),
+          "#Dead": (one) => count(one.dead),
+          "#Expired": (one) => count(one.expired),
+          "#Oldest": oldest,
+        },
+        params.filter ? "No queue matches the filter." : "No queues yet.",
+        (one) => (one.lag === null ? "warn" : ""),
+        (one) => one.failure ?? "",
+      ),
+      pager(answer, "queues", params),
+    ]),
+  ];
+};
+
+/** @type {Page} */
+export const queue = (params, left) => {
+  const { failure, part } = feed("queue", params, left);
+  return [
+    heading(
+      `Queue ${params.queue}`,
+      "",
+      part((answer) => [actions(...queueActions(params.queue, answer))]),
+    ),
+    failure,
+    part((answer) => [
+      el("p", { class: "faint" }, answer.rules),
+      findings("The queue", answer.findings),
+      figures({
+        Ready: count(answer.ready),
+        "With workers": count(answer.leased),
+        "Waiting for a retry": count(answer.waiting),
+        Delayed: count(answer.delayed),
+        "Behind their key": count(answer.behind),
+        Dead: count(answer.dead),
+      }),
+      answer.deadLetterTopic
+        ? el("p", {}, link("Read the dead letters", "records", { topic: answer.deadLetterTopic }))
+        : "",
+      ...(answer.holdups.length === 0 ? [] : [el("h2", {}, "Unfinished records"), holdups(params.queue, answer)]),
+      el("h2", {}, "Partitions"),
+      partitions(answer.rows),
+      pager(answer, "queue", params),
+      el("h2", {}, "Workers"),
+      table(answer.workers, {
+        Worker: (one) => el("code", {}, one.memberId),
+        "Client id": (one) => one.clientId || "–",
+        Host: (one) => one.host,
+        Topics: (one) => one.topics.join(", "),
+      }),
+      el("h2", {}, "Settings"),
+      table(Object.entries(answer.settings), {
+        Setting: ([name]) => name,
+        Value: ([, value]) => value || "–",
+        "#": ([name, value]) => action(changeSetting(params.queue, name, value, answer.denials.configure)),
+      }),
+    ]),
+  ];
+};
+
+/** @param {string} name @param {Answers["queue"]} answer */
+function holdups(name, answer) {
+  return table(
+    answer.holdups,
+    {
+      Record: (one) => toRecord(`${one.topic}-${one.partition}@${one.offset}`, one, one.offset),
+      Key: (one) => one.shownKey ?? "–",
+      "#Failed attempts": (one) => count(one.failedAttempts),
+      "#Behind it": (one) => count(one.behind),
+      State: (one) => one.waitsFor,
+      "#": (one) =>
+        one.state === "waiting" && one.keyBase64 !== null ? action(retryKey(name, one, answer.denials.read)) : "",
+    },
+    "",
+    (one) => (one.failedAttempts > 0 ? "warn" : ""),
+    (one) => one.reason ?? "",
+  );
+}
+
+/** @param {QueuePartition[]} rows */
+function partitions(rows) {
+  return table(
+    rows,
+    {
+      Partition: (one) => toRecord(`${one.topic}-${one.partition}`, one, one.startOffset),
+      "#Ready": (one) => count(one.ready),
+      "#Leased": (one) => count(one.leased),
+      "#Waiting": (one) => count(one.waiting),
+      "#Delayed": (one) => count(one.delayed),
+      "#Behind": (one) => count(one.behind),
+      "#Dying": (one) => count(one.dying),
+      "#Dead": (one) => count(one.dead),
+      "#Expired": (one) => count(one.expired),
+      "#Oldest": oldest,
+    },
+    "The queue has no topics yet.",
+    (one) => (one.lag === null ? "warn" : ""),
+  );
+}

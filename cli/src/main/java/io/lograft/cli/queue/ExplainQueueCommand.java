@@ -1,0 +1,51 @@
+package io.lograft.cli.queue;
+
+import io.lograft.broker.report.Finding;
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueFindings;
+import io.lograft.broker.report.QueueHoldup;
+import io.lograft.broker.report.QueueJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.Result;
+import io.lograft.cli.explain.FindingsResult;
+import io.lograft.client.Lograft;
+import io.lograft.client.queue.QueueDescription;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+
+/** {@code queue explain}. */
+@Command(
+        name = "explain",
+        description = "Explain why records of a queue are not finished: which keys are stuck, who holds them, and when"
+                + " their next attempt is.",
+        footer = {"", "Examples:", "  lograft queue explain billing", "  lograft queue explain billing --key customer-7"})
+final class ExplainQueueCommand extends QueueVerb {
+    @ArgGroup
+    private KeyChoice key;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        QueueDescription explained = key == null
+                ? cluster.queues().explain(queue)
+                : cluster.queues().explain(queue, key.bytes());
+        long nowMs = System.currentTimeMillis();
+        List<Finding> findings = QueueFindings.of(explained, nowMs);
+        List<QueueHoldup> holdups = QueueHoldup.worst(explained);
+        String subject = "queue " + queue;
+        Map<String, Object> json = Json.object(
+                "subject", subject,
+                "findings", findings.stream().map(Finding::json).toList(),
+                "holdups", holdups.stream().map(QueueJson::holdup).toList());
+        return Result.of(json, out -> {
+            FindingsResult.of(subject, findings).text().accept(out);
+            if (!holdups.isEmpty()) {
+                out.print(QueueTables.holdups(holdups, nowMs));
+            } else if (key != null) {
+                // A leader reads its log only as far as workers ask for records.
+                out.println("no record with that key is unfinished, among those that the queue has read so far");
+            }
+        });
+    }
+}

@@ -1,0 +1,211 @@
+package io.lograft.cli.queue;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.QueueJson;
+import io.lograft.broker.report.QueueWords;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.NounCommand;
+import io.lograft.cli.Result;
+import io.lograft.client.Lograft;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.client.queue.Queues;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code queue …}. */
+@Command(
+        name = "queue",
+        description = "Create, inspect and work on queues, whose records are acknowledged one by one.",
+        subcommands = {
+            QueueCommands.Create.class,
+            QueueCommands.Alter.class,
+            QueueCommands.ListQueues.class,
+            QueueCommands.Describe.class,
+            ExplainQueueCommand.class,
+            QueueCommands.Retry.class,
+            QueueCommands.Redrive.class,
+            ResetQueueCommand.class,
+            QueueCommands.Delete.class,
+            WorkCommand.class
+        })
+public final class QueueCommands extends NounCommand {
+
+    /** {@code queue create}. */
+    @Command(
+            name = "create",
+            description = {
+                "Create a queue on one or more topics.",
+                "By default it starts at the earliest record, reads committed records, and keeps no order. A record"
+                        + " gets 10 attempts with pauses from 1s to 5m, and then goes to the topic dlq.QUEUE."
+            },
+            footer = {"", "Example:", "  lograft queue create billing --topic orders --order key --backoff 1s..5m"})
+    static final class Create extends QueueVerb {
+        @Option(
+                names = "--topic",
+                paramLabel = "T",
+                required = true,
+                split = ",",
+                description = "A topic whose records the queue delivers; may be repeated.")
+        private List<String> topics;
+
+        @Mixin
+        private QueueRuleOptions rules;
+
+        @Option(names = "--if-not-exists", description = "Do nothing if the queue already exists.")
+        private boolean isOnlyNew;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            NewQueue wanted = NewQueue.of(queue, topics);
+            for (Map.Entry<String, String> setting : rules.settings().entrySet()) {
+                wanted = wanted.withSetting(setting.getKey(), setting.getValue());
+            }
+            boolean isCreated = cluster.queues().create(wanted);
+            if (!isCreated && !isOnlyNew) {
+                throw new CliFailure(
+                        "QUEUE_EXISTS", "queue '" + queue + "' exists already; lograft queue alter changes it");
+            }
+            QueueDescription now = cluster.queues().describe(queue);
+            Map<String, Object> json = QueueJson.queue(now);
+            json.put("created", isCreated);
+            return Result.of(
+                    json, isCreated ? "created " + QueueTables.headline(now) : "queue " + queue + " exists already");
+        }
+    }
+
+    /** {@code queue alter}. */
+    @Command(
+            name = "alter",
+            description = "Change the settings of a queue, or add topics to it. Workers can keep running.",
+            footer = {"", "Example:", "  lograft queue alter billing --attempts 20 --backoff 5s..1h"})
+    static final class Alter extends QueueVerb {
+        @Option(names = "--add-topic", paramLabel = "T", split = ",", description = "One more topic; may be repeated.")
+        private List<String> topics = new ArrayList<>();
+
+        @Mixin
+        private QueueRuleOptions rules;
+
+        @Option(
+                names = "--remove",
+                paramLabel = "KEY",
+                description = "A setting to remove, so that the brokers' default applies; may be repeated.")
+        private List<String> removed = new ArrayList<>();
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            Map<String, String> settings = rules.settings();
+            if (settings.isEmpty() && removed.isEmpty() && topics.isEmpty()) {
+                throw new CliFailure(CliFailure.USAGE, "nothing to change: give an option such as --attempts N");
+            }
+            if (!settings.isEmpty() || !removed.isEmpty()) {
+                cluster.queues().alter(queue, settings, removed);
+            }
+            if (!topics.isEmpty()) {
+                cluster.queues().addTopics(queue, topics);
+            }
+            QueueDescription now = cluster.queues().describe(queue);
+            return Result.of(QueueJson.queue(now), "changed " + QueueTables.headline(now));
+        }
+    }
+
+    /** {@code queue list}. */
+    @Command(
+            name = "list",
+            description = "List all queues, including the share groups of Kafka's clients.",
+            footer = {"", "Example:", "  lograft queue list"})
+    static final class ListQueues extends ClusterVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            Queues queues = cluster.queues();
+            List<Map<String, Object>> rows = queues.list().stream()
+                    .map(listed -> QueueJson.listed(queues, listed))
+                    .toList();
+            return Result.of(rows, QueueTables.queues(rows))
+                    .then(() -> rows.stream()
+                            .filter(row -> row.get("failure") != null)
+                            .forEach(row ->
+                                    context.err().println("warning: " + row.get("queue") + ": " + row.get("failure"))));
+        }
+    }
+
+    /** {@code queue describe}. */
+    @Command(
+            name = "describe",
+            description = "Show a queue's workers, and count its unfinished records in each partition.",
+            footer = {"", "Example:", "  lograft queue describe billing"})
+    static final class Describe extends QueueVerb {
+        @Option(names = "--settings", description = "Also list all settings of the queue.")
+        private boolean hasSettings;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            QueueDescription described = cluster.queues().describe(queue);
+            return Result.of(QueueJson.queue(described), out -> {
+                QueueTables.print(out, described);
+                if (hasSettings) {
+                    out.print(QueueTables.settings(described));
+                }
+            });
+        }
+    }
+
+    /** {@code queue retry}. */
+    @Command(
+            name = "retry",
+            description = "End the pauses of failed records, so that they are delivered now. Delays stay.",
+            footer = {"", "Example:", "  lograft queue retry billing --key customer-7"})
+    static final class Retry extends QueueVerb {
+        @ArgGroup
+        private KeyChoice key;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            long count = key == null
+                    ? cluster.queues().retry(queue)
+                    : cluster.queues().retry(queue, key.bytes());
+            return Result.of(
+                    Json.object("queue", queue, "retried", count),
+                    count == 0 ? "no record was waiting for a retry" : Amount.present(count, "record") + " ready again");
+        }
+    }
+
+    /** {@code queue redrive}. */
+    @Command(
+            name = "redrive",
+            description = {
+                "Offer the records of a queue's dead letters again, to this queue alone.",
+                "Each dead letter is offered once. Its record must still be in its topic."
+            },
+            footer = {"", "Example:", "  lograft queue redrive billing"})
+    static final class Redrive extends QueueVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            Queues.Redriven redriven = cluster.queues().redrive(queue);
+            Map<String, Object> json =
+                    Json.object("queue", queue, "deadLetters", redriven.deadLetters(), "offered", redriven.offered());
+            return Result.of(json, QueueWords.redriven(redriven));
+        }
+    }
+
+    /** {@code queue delete}. */
+    @Command(
+            name = "delete",
+            description = "Delete a queue without workers. Its topics and its dead letters stay.",
+            footer = {"", "Example:", "  lograft queue delete billing"})
+    static final class Delete extends QueueVerb {
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            cluster.queues().delete(queue);
+            return Result.of(Json.object("deleted", queue), "deleted queue " + queue);
+        }
+    }
+}

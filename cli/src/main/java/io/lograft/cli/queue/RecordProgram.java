@@ -1,0 +1,130 @@
+package io.lograft.cli.queue;
+
+import io.lograft.broker.report.QueueWords;
+import io.lograft.client.ConsumerRecord;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Runs a program for one record at a call, with the value on its standard input. Thread-safe. */
+final class RecordProgram {
+    private static final String PREFIX = "LOGRAFT_RECORD_";
+
+    /** Linux refuses to start a program with a variable of 128 KiB. */
+    private static final int KEY_BYTES_MAX = 32 << 10;
+
+    private static final int CHUNK_BYTES = 8 << 10;
+    private static final int TAIL_CHARS = 1_000;
+
+    /**
+     * How a run ended.
+     *
+     * @param lastLine of its standard error, which usually names the cause of a failure
+     */
+    record Exit(int status, String lastLine) {
+        String reason() {
+            return "exit status " + status + (lastLine.isEmpty() ? "" : ": " + lastLine);
+        }
+    }
+
+    private final List<String> command;
+    private final PrintStream out;
+    private final PrintStream err;
+    private final Set<Process> running = ConcurrentHashMap.newKeySet();
+
+    RecordProgram(List<String> command, PrintStream out, PrintStream err) {
+        this.command = command;
+        this.out = out;
+        this.err = err;
+    }
+
+    /** What the program can know about its record, besides the value. */
+    static Map<String, String> variables(ConsumerRecord record, int attempt) {
+        Map<String, String> variables = keyVariables(record.key());
+        variables.put(PREFIX + "TOPIC", record.topic());
+        variables.put(PREFIX + "PARTITION", Integer.toString(record.partition()));
+        variables.put(PREFIX + "OFFSET", Long.toString(record.offset()));
+        variables.put(PREFIX + "ATTEMPT", Integer.toString(attempt));
+        return variables;
+    }
+
+    static Map<String, String> keyVariables(byte[] key) {
+        Map<String, String> variables = new HashMap<>();
+        if (key != null && key.length <= KEY_BYTES_MAX) {
+            variables.put(PREFIX + "KEY_BASE64", Base64.getEncoder().encodeToString(key));
+            QueueWords.text(ByteBuffer.wrap(key))
+                    .filter(text -> text.indexOf(0) < 0)
+                    .ifPresent(text -> variables.put(PREFIX + "KEY", text));
+        }
+        return variables;
+    }
+
+    /** Waits for the program's end. Throws IOException if it cannot be started. A null value is an empty input. */
+    Exit run(byte[] value, Map<String, String> variables) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // A worker that another worker's program has started must not pass on that record's key.
+        builder.environment().keySet().removeIf(name -> name.startsWith(PREFIX));
+        builder.environment().putAll(variables);
+        Process process = builder.start();
+        running.add(process);
+        try {
+            Thread.ofPlatform().daemon().start(() -> feed(process, value));
+            CompletableFuture<String> errors = CompletableFuture.supplyAsync(
+                    () -> copy(process.getErrorStream(), err),
+                    task -> Thread.ofPlatform().daemon().start(task));
+            copy(process.getInputStream(), out);
+            return new Exit(
+                    process.waitFor(),
+                    errors.join().strip().lines().reduce("", (earlier, later) -> later));
+        } finally {
+            running.remove(process);
+            process.destroyForcibly();
+        }
+    }
+
+    /** False if the program has not read all of its input. It need not: its exit status alone counts. */
+    private static boolean feed(Process process, byte[] value) {
+        try (OutputStream input = process.getOutputStream()) {
+            input.write(value == null ? new byte[0] : value);
+            return true;
+        } catch (IOException closedByProgram) {
+            return false;
+        }
+    }
+
+    /** Returns the end of the text. */
+    private static String copy(InputStream from, PrintStream to) {
+        String tail = "";
+        byte[] chunk = new byte[CHUNK_BYTES];
+        try (from) {
+            for (int count = from.read(chunk); count >= 0; count = from.read(chunk)) {
+                to.write(chunk, 0, count);
+                to.flush();
+                tail += new String(chunk, 0, count, StandardCharsets.UTF_8);
+                tail = tail.substring(Math.max(0, tail.length() - TAIL_CHARS));
+            }
+            return tail;
+        } catch (IOException killed) {
+            return "its output ended early: " + killed.getMessage();
+        }
+    }
+
+    /** Ends the programs that still run, with their children. */
+    void kill() {
+        running.forEach(process -> {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.toHandle().destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        });
+    }
+}

@@ -1,0 +1,176 @@
+package io.lograft.cli.queue;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.PartitionList;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.PointInTime;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.cli.Terminal;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.group.OffsetTarget;
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.client.queue.Queues;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code queue reset}. Like {@code group reset-offsets}, it acts at once in a script, and asks on a terminal. */
+@Command(
+        name = "reset",
+        description = {
+            "Let a queue continue at other offsets. The queue must have no workers.",
+            "All records from there on are delivered, and none before. Attempts and pauses are forgotten.",
+            "On a terminal the command asks for confirmation. In a script it does not."
+        },
+        footer = {"", "Example:", "  lograft queue reset billing --to-earliest --dry-run"})
+final class ResetQueueCommand extends QueueVerb {
+    @Option(
+            names = "--topic",
+            paramLabel = "T",
+            description = "Only this topic; may be repeated. Default: all topics of the queue.")
+    private List<String> topics = new ArrayList<>();
+
+    @ArgGroup(multiplicity = "1")
+    private Target target;
+
+    @Option(names = "--execute", description = "Do not ask for confirmation.")
+    private boolean isExecute;
+
+    @Option(names = "--dry-run", description = "Show what would change, and change nothing.")
+    private boolean isDryRun;
+
+    /** Where to: exactly one place. */
+    static final class Target {
+        @Option(names = "--to-earliest", required = true, description = "To the oldest record.")
+        private boolean isEarliest;
+
+        @Option(names = "--to-latest", required = true, description = "To the log end, which empties the queue.")
+        private boolean isLatest;
+
+        @Option(names = "--to-offset", required = true, paramLabel = "N", description = "To this offset.")
+        private Long offset;
+
+        @Option(
+                names = "--to-offsets",
+                required = true,
+                paramLabel = "T:P=N,…",
+                description = "To an offset for each partition, like orders:0=4,1=10.")
+        private String offsets;
+
+        @Option(
+                names = "--to-timestamp",
+                required = true,
+                paramLabel = "T",
+                description = "To the first record at or after this time: " + PointInTime.FORMS + ".")
+        private String timestamp;
+    }
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        Queues queues = cluster.queues();
+        Map<TopicPartition, Long> plan =
+                new TreeMap<>(target.offsets != null ? planOffsets(queues) : queues.planReset(queue, place(), topics));
+        QueueDescription before = queues.describe(queue);
+        List<Map<String, Object>> moves = moves(before, plan);
+        boolean isWanted = !isDryRun && !plan.isEmpty();
+        boolean isAsking = isWanted && !isExecute && Terminal.isInteractive();
+        boolean isChanged = isWanted && (!isAsking || isConfirmed(context, before, moves));
+        if (isChanged) {
+            queues.reset(queue, plan);
+        }
+        return Result.of(
+                Json.object("queue", queue, "dryRun", isDryRun, "partitions", moves, "changed", isChanged), out -> {
+                    if (!isAsking) {
+                        out.print(table(moves));
+                    }
+                    if (!isChanged) {
+                        out.println("nothing was changed");
+                    }
+                });
+    }
+
+    private OffsetTarget place() {
+        if (target.isEarliest) {
+            return OffsetTarget.earliest();
+        }
+        if (target.isLatest) {
+            return OffsetTarget.latest();
+        }
+        return target.offset != null
+                ? OffsetTarget.offset(target.offset)
+                : OffsetTarget.timestamp(parsed("--to-timestamp", target.timestamp, PointInTime::parse));
+    }
+
+    /** An offset outside a partition's log is moved to its start or end, as any other target is. */
+    private Map<TopicPartition, Long> planOffsets(Queues queues) {
+        if (!topics.isEmpty()) {
+            throw wrongUsage("--to-offsets names its partitions itself: leave --topic out");
+        }
+        Map<TopicPartition, Long> plan = new HashMap<>(parsed("--to-offsets", target.offsets, PartitionList::parse));
+        List<String> named =
+                plan.keySet().stream().map(TopicPartition::topic).distinct().toList();
+        Map<TopicPartition, Long> starts = queues.planReset(queue, OffsetTarget.earliest(), named);
+        Map<TopicPartition, Long> ends = queues.planReset(queue, OffsetTarget.latest(), named);
+        plan.replaceAll((partition, offset) -> {
+            if (!starts.containsKey(partition)) {
+                throw new LograftException(ErrorCode.UNKNOWN_PARTITION, "there is no partition " + partition);
+            }
+            return Math.min(Math.max(offset, starts.get(partition)), ends.get(partition));
+        });
+        return plan;
+    }
+
+    private <T> T parsed(String option, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw wrongUsage(option + " " + e.getMessage());
+        }
+    }
+
+    /** A queue with workers is refused before the user is asked in vain. */
+    private boolean isConfirmed(CliContext context, QueueDescription before, List<Map<String, Object>> moves) {
+        if (!before.workers().isEmpty()) {
+            throw new LograftException(
+                    ErrorCode.GROUP_NOT_EMPTY,
+                    "queue " + queue + " has " + Amount.of(before.workers().size(), "worker") + ": stop them first");
+        }
+        context.forPeople().print(table(moves).render());
+        return Terminal.confirms("Reset queue " + queue + "? This cannot be undone.", context.forPeople());
+    }
+
+    private static List<Map<String, Object>> moves(QueueDescription before, Map<TopicPartition, Long> plan) {
+        Map<TopicPartition, Long> starts = new HashMap<>();
+        before.partitions().stream()
+                .filter(progress -> progress.startOffset() >= 0)
+                .forEach(progress -> starts.put(progress.partition(), progress.startOffset()));
+        return plan.entrySet().stream()
+                .map(move -> Json.object(
+                        "topic", move.getKey().topic(),
+                        "partition", move.getKey().partition(),
+                        "before", starts.get(move.getKey()),
+                        "after", move.getValue()))
+                .toList();
+    }
+
+    private static Table table(List<Map<String, Object>> moves) {
+        Table table = new Table("TOPIC", "PARTITION", "OLD", "NEW");
+        moves.forEach(move -> table.row(
+                move.get("topic"),
+                move.get("partition"),
+                move.get("before") == null ? "-" : move.get("before"),
+                move.get("after")));
+        return table;
+    }
+}
