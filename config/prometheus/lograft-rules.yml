@@ -95,6 +95,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+      # With the default pauses a record fails for 14 minutes before it is dead. Raise the limit for queues with longer pauses.
+      - alert: LograftQueueBehind
+        expr: max by (job, queue, topic) (lograft_queue_oldest_record_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a record of queue {{ $labels.queue }} has waited in {{ $labels.topic }} for {{ $value | humanizeDuration }}"
       # Waiting for the quota is the client's problem, not the cluster's. But its owner should know.
       - alert: LograftClientThrottled
         expr: sum by (job, user, client_id) (rate(lograft_client_throttled_seconds_total[5m])) > 0.5

@@ -1,47 +1,23 @@
 // Each change of the console on a secure cluster: refused to vera, who may only look, and made by boss, an admin.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { launch } from "./browser.js";
+import { refusedToVera, signedIn } from "./rights.js";
 import { MARKUP, visitor } from "./visitor.js";
 
 const browser = await launch();
 after(() => browser.close());
 
-async function signedIn(user) {
-  const who = await visitor(browser);
-  await who.open("events");
-  await who.signIn(user, readFileSync(`${process.env.USERS}/${user}/password`, "utf8").trim());
-  await who.sees(`Sign out ${user}`);
-  return who;
-}
-
-const vera = await signedIn("vera");
-const boss = await signedIn("boss");
+const vera = await signedIn(browser, "vera");
+const boss = await signedIn(browser, "boss");
 const { page, open, press, submit, sees, row } = boss;
 const USER = `${MARKUP} &=%`;
 
 const gone = (name) => page.getByRole("row", { name }).waitFor({ state: "detached" });
 
-/** Vera's button says which right she lacks, and the brokers refuse her request if she sends it all the same. */
-async function refusedToVera(address, title, path, form) {
-  await vera.open(address);
-  await vera.button(title).dispatchEvent("click");
-  await vera.sees(`${title}: you need the right to`);
-  const answer = await vera.page.evaluate(
-    async ([url, fields]) => {
-      const sent = await fetch(url, { method: "POST", body: new URLSearchParams(fields) });
-      return `${sent.status} ${await sent.text()}`;
-    },
-    [`api/${path}`, form],
-  );
-  assert.match(answer, /^403 .*User:vera .*may not/, path);
-  await vera.page.goto("about:blank");
-}
-
 /** Boss opens the dialog that vera could not. */
 async function begin(address, title, path, form) {
-  await refusedToVera(address, title, path, form);
+  await refusedToVera(vera, address, title, path, form);
   await open(address);
   await press(title);
 }

@@ -22,6 +22,7 @@ tests:
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_mirror_lag_seconds{job="lograft",mirror="old"}', values: 300 301+60x10 0}
       - {series: 'lograft_mirror_failed_partitions{job="lograft",mirror="old"}', values: 0 1+0x10 0}
+      - {series: 'lograft_queue_oldest_record_seconds{job="lograft"}', values: 900 901+60x10 0}
       - {series: 'lograft_group_lag_seconds{job="lograft"}', values: 600 601+0x10 600}
       - {series: 'lograft_oldest_open_transaction_seconds{job="lograft"}', values: 900 901+60x10 0}
       - {series: 'lograft_oldest_open_transaction_seconds{job="lograft-flink"}', values: 0+60x10 0 60}
@@ -50,6 +51,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="LograftDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="LograftVoterStalled"}', value: 1}
+          - {labels: '{alertname="LograftQueueBehind"}', value: 1}
           - {labels: '{alertname="LograftClockWrong"}', value: 1}
           - {labels: '{alertname="LograftVoterMissing"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}

@@ -77,6 +77,7 @@ class PlantedTroublesTest {
                 topic("orders", 1, 2, 3);
                 groupIsAbandoned();
                 groupFallsBehind();
+                queueFallsBehind();
                 metricsAreAsDocumented();
                 moveIsThrottled();
                 disksHang(logs, metadata);
@@ -136,6 +137,14 @@ class PlantedTroublesTest {
             operator.sees("group explain billing --seconds 1", "is stuck in orders-0");
         }
         operator.sees("group reset-offsets billing --to-latest", "orders +0 ");
+        allEnds();
+    }
+
+    private void queueFallsBehind() {
+        operator.runs("queue create mail --topic orders --no-dead-letter");
+        operator.sees("queue explain mail", "has no worker for orders, where 3 records are ready");
+        fires("QueueBehind");
+        operator.runs("queue work mail --until-empty -- true");
         allEnds();
     }
 
