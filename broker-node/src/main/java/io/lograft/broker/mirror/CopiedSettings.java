@@ -41,8 +41,9 @@ public record CopiedSettings(SortedMap<String, String> values, SortedMap<String,
 
     private static boolean isCopied(String key) {
         Setting<?> setting = SettingTable.ofTopics().get(key);
+        // Without its opt-in, the copy of a dead-letter topic would refuse its queue after a promotion.
         return setting != null
-                && SECTIONS.contains(setting.section())
+                && (SECTIONS.contains(setting.section()) || key.equals(SettingTable.TAKES_DEAD_LETTERS.topicKey()))
                 && !key.equals(SettingTable.FLUSH_MODE.topicKey());
     }
 

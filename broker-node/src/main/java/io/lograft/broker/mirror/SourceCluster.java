@@ -44,8 +44,8 @@ public interface SourceCluster extends AutoCloseable {
     /** A committed offset. */
     record Position(long offset, String metadata) {}
 
-    /** A group, with its committed offsets. */
-    record GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets) {}
+    /** A group, with its committed offsets. A queue has none. */
+    record GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, boolean isQueue) {}
 
     /** The ACLs, and those that have no form here as text. */
     record Acls(List<AccessRule> rules, List<String> foreign) {}

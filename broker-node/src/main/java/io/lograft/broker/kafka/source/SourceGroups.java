@@ -3,6 +3,7 @@ package io.lograft.broker.kafka.source;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +37,24 @@ record SourceGroups(SourceConnections connections, Node broker) {
                 .ask(broker, new ListGroupsRequest.Builder(new ListGroupsRequestData()), ListGroupsResponse.class)
                 .thenCompose(listing -> {
                     KafkaSourceCluster.check(listing.data().errorCode(), "the list of groups");
-                    // Share groups have no committed offsets.
-                    return offsetsOf(listing.data().groups().stream()
-                            .filter(group -> selected.test(group.groupId())
-                                    && !group.groupType().equalsIgnoreCase("share"))
-                            .toList());
+                    Map<String, SourceCluster.GroupState> found = new TreeMap<>();
+                    List<ListedGroup> consumers = new ArrayList<>();
+                    for (ListedGroup group : listing.data().groups()) {
+                        if (!selected.test(group.groupId())) {
+                            continue;
+                        }
+                        if (group.groupType().equalsIgnoreCase("share")) {
+                            found.put(group.groupId(), new SourceCluster.GroupState(hasMembers(group), Map.of(), true));
+                        } else {
+                            consumers.add(group);
+                        }
+                    }
+                    return offsetsOf(consumers, found);
                 });
     }
 
-    private CompletableFuture<Map<String, SourceCluster.GroupState>> offsetsOf(List<ListedGroup> groups) {
+    private CompletableFuture<Map<String, SourceCluster.GroupState>> offsetsOf(List<ListedGroup> groups, Map<String, SourceCluster.GroupState> found) {
         int step = connections.knows(broker, ApiKeys.OFFSET_FETCH, FIRST_WITH_SEVERAL_GROUPS) ? GROUPS_PER_REQUEST : 1;
-        Map<String, SourceCluster.GroupState> found = new TreeMap<>();
         return KafkaSourceCluster.inParts(groups, step, part -> {
                     OffsetFetchRequestData request = new OffsetFetchRequestData();
                     part.forEach(group -> request.groups()
@@ -79,6 +87,10 @@ record SourceGroups(SourceConnections connections, Node broker) {
                                 new SourceCluster.Position(
                                         partition.committedOffset(),
                                         Objects.requireNonNullElse(partition.metadata(), "")))));
-        return new SourceCluster.GroupState(!STATES_WITHOUT_MEMBERS.contains(listed.groupState()), offsets);
+        return new SourceCluster.GroupState(hasMembers(listed), offsets, false);
+    }
+
+    private static boolean hasMembers(ListedGroup listed) {
+        return !STATES_WITHOUT_MEMBERS.contains(listed.groupState());
     }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -125,7 +126,9 @@ final class MirrorCreation {
 
     private void listGroups(Mirror mirror, SourceCluster source, SourceView view, Set<String> topics) {
         try {
-            new OffsetSync(context, mirror).read(source, view).forEach((name, group) -> {
+            SortedMap<String, SourceCluster.GroupState> groups = new OffsetSync(context, mirror).read(source, view);
+            OffsetSync.noteOnQueues(groups).ifPresent(response::addNotes);
+            groups.forEach((name, group) -> {
                 if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
                     response.addGroups(name);
                 }

@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,7 @@ final class OffsetSync {
      * @param groups those that have offsets for mirrored partitions
      * @param activeAtSource those of them that have members at the source
      * @param activeHere those that were left alone, because they have members here
-     * @param refusals sentences about offsets that this cluster does not accept
+     * @param refusals sentences about offsets and queues that are not copied
      */
     record Outcome(List<String> groups, List<String> activeAtSource, List<String> activeHere, List<String> refusals) {
 
@@ -73,6 +74,18 @@ final class OffsetSync {
         return groups;
     }
 
+    /** A worker that comes here after a promotion would otherwise create its queue again, and repeat all its work. */
+    static Optional<String> noteOnQueues(SortedMap<String, SourceCluster.GroupState> groups) {
+        List<String> queues = groups.keySet().stream()
+                .filter(name -> groups.get(name).isQueue())
+                .map(TopicRules::abbreviate)
+                .toList();
+        return queues.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the source's queues (share groups) are not copied: " + Amount.some(queues)
+                        + ". Before their workers move here, run queue create and queue reset");
+    }
+
     /** Copies the offsets for these partitions. Throws {@link MirrorException} if a later try may copy more. */
     Outcome copy(SourceCluster source, List<CopyStatus> partitions) {
         SourceView view = source.await(
@@ -87,12 +100,14 @@ final class OffsetSync {
             }
         }
         SortedMap<String, SourceCluster.GroupState> groups = read(source, view);
+        Optional<String> queues = noteOnQueues(groups);
         groups.values()
                 .removeIf(group ->
                         Collections.disjoint(ends.keySet(), group.offsets().keySet()));
         policy.retain(groups.keySet());
         Outcome outcome =
                 new Outcome(List.copyOf(groups.keySet()), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        queues.ifPresent(outcome.refusals()::add);
         List<MirrorException> failures = new ArrayList<>();
         groups.forEach((name, group) -> {
             if (group.hasMembers()) {

@@ -1,0 +1,72 @@
+package io.lograft.it.mirror;
+
+import static io.lograft.it.mirror.MirrorChecks.awaitEnd;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Operator;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A queue works on a mirrored topic, and a queue of the source moves over as the manual says. */
+@Tag("groups")
+class MirroredQueueTest {
+    @RegisterExtension
+    final ClusterProcesses eastBroker = new ClusterProcesses(1).withKafka();
+
+    @RegisterExtension
+    final ClusterProcesses westBroker = new ClusterProcesses(1);
+
+    private final Operator east = new Operator(eastBroker);
+    private final Operator west = new Operator(westBroker);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aQueueMovesWithItsDeadLettersAndLosesNothing() throws Exception {
+        String[] settings = {"offsets.topic.num.partitions=1", "share.coordinator.state.topic.num.partitions=1"};
+        eastBroker.start(directory.resolve("east"), settings);
+        westBroker.start(directory.resolve("west"), settings);
+        east.runs("topic create jobs -p 1");
+        east.runs("queue create mail --topic jobs --attempts 1");
+        write("done", "bad");
+        assertThat(work(east, "mail", "grep -v bad")).isEqualTo("done\n");
+        write("open");
+
+        assertThat(west.tries("mirror create old --from " + eastBroker.kafkaBootstrap())
+                        .bothOrFail())
+                .contains("queues (share groups) are not copied: mail");
+        try (Lograft cluster = Lograft.connect(westBroker.bootstrap())) {
+            awaitEnd(cluster, "old", "jobs-0", 3);
+        }
+        assertThat(west.runs("topic list")).doesNotContain("__share_group_state");
+        west.runs("queue create audit --topic jobs");
+        assertThat(work(west, "audit", "cat; echo").lines()).containsExactly("done", "bad", "open");
+
+        assertThat(east.runs("queue describe mail")).containsPattern("jobs +0 +2 +3 ");
+        assertThat(west.tries("mirror promote old").bothOrFail()).contains("are not copied: mail");
+        west.runs("queue create mail --topic jobs --attempts 1");
+        west.runs("queue reset mail --to-offsets jobs:0=2 --execute");
+        assertThat(west.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
+        assertThat(work(west, "mail", "cat; echo").lines()).containsExactlyInAnyOrder("bad", "open");
+    }
+
+    private static String work(Operator cluster, String queue, String script) {
+        return cluster.runs("queue work " + queue + " --until-empty -- sh -c", script);
+    }
+
+    private void write(String... values) {
+        try (Lograft cluster = Lograft.connect(eastBroker.bootstrap());
+                Producer producer = cluster.producer()) {
+            Stream.of(values).forEach(value -> producer.send(ProducerRecord.of("jobs", value)).join());
+        }
+    }
+}
