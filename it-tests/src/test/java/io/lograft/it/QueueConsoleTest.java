@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftOptions;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.queue.QueueConsumer;
@@ -45,7 +46,7 @@ class QueueConsoleTest {
         admin.runs("security role add viewer vera");
         admin.runs("topic create orders -p 1");
         admin.runs("queue create billing --topic orders --order key --backoff 1h");
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap(), Credentials.of(files))) {
+        try (Lograft cluster = Lograft.connect(LograftOptions.of(brokers.bootstrap()), Credentials.of(files))) {
             fail(cluster);
         }
         admin.sees("queue list", "billing +orders +key +0 +3 +1 ");
