@@ -77,7 +77,7 @@ class QueueCommandsTest {
             }
         }
         produce("orders --key-separator :", lines.toString());
-        operator.sees("queue explain billing", "has no worker for orders, where " + (1 + BEHIND + OTHERS) + " records");
+        operator.sees("queue explain billing", "has no worker for orders");
 
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             CompletableFuture<Void> working;

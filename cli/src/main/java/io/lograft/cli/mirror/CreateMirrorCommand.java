@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "Start to copy topics, their settings and the offsets of groups from another cluster.",
             "The topics are read-only here until you promote them. A PATTERN is a regular expression for whole names."
         },
-        footer = {"", "Example:", "  lograft mirror create old --from kafka-1:9092 --topic 'orders.*'"})
+        footer = {"", "Example:", "  lograft mirror create old --from kafka-1:9092 --topic orders"})
 final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
     @Option(
             names = "--from",
