@@ -552,7 +552,8 @@ final class BrokerArchitectureTest {
     static final ArchRule REPORTS_KNOW_ONLY_THE_SDK = mayUseOnly(
             "report",
             "io.lograft.client",
-            "io.lograft.client.group", "io.lograft.client.queue",
+            "io.lograft.client.group",
+            "io.lograft.client.queue",
             "io.lograft.access",
             "io.lograft.metadata.setting",
             "com.google.gson.stream");

@@ -229,7 +229,8 @@ public final class Main implements Callable<Integer> {
         boolean isForProgram = false;
         for (int i = 0; i < words.length && commandLine.isExpandAtFiles(); i++) {
             // The words of a worker's command, such as curl's "@body.json", are that program's own.
-            isForProgram |= words[i].equals("--") && List.of(words).subList(0, i).contains("work");
+            isForProgram |=
+                    words[i].equals("--") && List.of(words).subList(0, i).contains("work");
             if (words[i].startsWith("@")) {
                 File file = new File(words[i].replaceFirst("^@+", ""));
                 boolean isText = i > 0 && words[i - 1].matches("--[a-z-]*(separator|delimiter|marker|format)");

@@ -202,11 +202,13 @@ final class TopicCommand extends NounCommand {
         protected Result run(CliContext context, Lograft cluster) {
             TopicListing topic = cluster.admin().addPartitions(name, count);
             return Result.of(json(topic), out -> {
-                out.println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
-                context.err()
-                        .println("note: records with a key may now go to a different partition than earlier records"
-                                + " with that key");
-            }).then(() -> warnOfQueues(context, cluster));
+                        out.println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
+                        context.err()
+                                .println(
+                                        "note: records with a key may now go to a different partition than earlier records"
+                                                + " with that key");
+                    })
+                    .then(() -> warnOfQueues(context, cluster));
         }
 
         /** The partitions exist by now, so a failure of this question must not fail the command. */

@@ -202,6 +202,15 @@ class EveryCommandTest {
                         "kubernetes check-upgrade shop --brokers 3 --account DIR/keins",
                         "no such file: DIR/keins/namespace",
                         1),
+                new Row(Cluster.TOPICS, "mirror create --help", "Usage: lograft mirror create"),
+                new Row(Cluster.TOPICS, "mirror list --help", "Usage: lograft mirror list"),
+                new Row(Cluster.TOPICS, "mirror describe --help", "Usage: lograft mirror describe"),
+                new Row(Cluster.TOPICS, "mirror verify --help", "Usage: lograft mirror verify"),
+                new Row(Cluster.TOPICS, "mirror pause --help", "Usage: lograft mirror pause"),
+                new Row(Cluster.TOPICS, "mirror resume --help", "Usage: lograft mirror resume"),
+                new Row(Cluster.TOPICS, "mirror promote --help", "Usage: lograft mirror promote"),
+                new Row(Cluster.TOPICS, "mirror failover --help", "Usage: lograft mirror failover"),
+                new Row(Cluster.TOPICS, "mirror delete --help", "Usage: lograft mirror delete"),
                 new Row(Cluster.TOPICS, "log dump --help", "Usage: lograft log dump"),
                 new Row(Cluster.TOPICS, "kafka import DIR/keins", "no such file: DIR/keins", 1));
     }

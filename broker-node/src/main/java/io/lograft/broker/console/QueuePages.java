@@ -57,8 +57,8 @@ record QueuePages(Visit visit) {
     private QueueDescription look(String name) {
         Queues queues = visit.cluster().queues();
         QueueDescription described = queues.describe(name);
-        boolean mayRead =
-                described.topics().stream().allMatch(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)));
+        boolean mayRead = described.topics().stream()
+                .allMatch(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)));
         return mayRead && described.lag() > 0 ? queues.explain(name) : described;
     }
 

@@ -44,8 +44,8 @@ public final class QueueFindings {
                         QueueDescription.Progress::obstacle,
                         TreeMap::new,
                         Collectors.mapping(QueueDescription.Progress::partition, Collectors.toList())));
-        byObstacle.forEach((obstacle, partitions) ->
-                findings.add(new Finding("is held up in " + Amount.some(partitions) + ": " + obstacle, "", partitions)));
+        byObstacle.forEach((obstacle, partitions) -> findings.add(
+                new Finding("is held up in " + Amount.some(partitions) + ": " + obstacle, "", partitions)));
     }
 
     private void stuckRecords() {

@@ -30,8 +30,7 @@ public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) 
         String left = Amount.ofSeconds(Math.ceilDiv(Math.max(0, held.untilMs() - nowMs), 1000));
         return switch (held.cause()) {
             case "LEASED" ->
-                "with worker " + held.member() + " for "
-                        + Amount.ofSeconds(Math.max(0, nowMs - held.sinceMs()) / 1000);
+                "with worker " + held.member() + " for " + Amount.ofSeconds(Math.max(0, nowMs - held.sinceMs()) / 1000);
             case "WAITING" -> "next attempt in " + left;
             case "DELAYED" -> "due in " + left;
             case "DYING" -> "its dead letter is not written yet";

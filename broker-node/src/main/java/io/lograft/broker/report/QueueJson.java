@@ -59,10 +59,14 @@ public final class QueueJson {
 
     public static Map<String, Object> partition(QueueDescription.Progress partition) {
         Map<String, Object> json = Json.object(
-                "topic", partition.partition().topic(),
-                "partition", partition.partition().partition(),
-                "startOffset", partition.startOffset() < 0 ? null : partition.startOffset(),
-                "endOffset", partition.startOffset() < 0 ? null : partition.endOffset());
+                "topic",
+                partition.partition().topic(),
+                "partition",
+                partition.partition().partition(),
+                "startOffset",
+                partition.startOffset() < 0 ? null : partition.startOffset(),
+                "endOffset",
+                partition.startOffset() < 0 ? null : partition.endOffset());
         json.putAll(counts(List.of(partition)));
         json.put("obstacle", partition.obstacle().isEmpty() ? null : partition.obstacle());
         return json;

@@ -333,8 +333,8 @@ final class ResetOffsetsCommand extends ClusterVerb {
                 ? "lograft group "
                 : "lograft --bootstrap " + TerminalText.shellWord(context.bootstrap()) + " group ";
         if (!before.isEmpty()) {
-            return Optional.of(command + "reset-offsets " + TerminalText.shellWord(id) + " --to-offsets " + PartitionList.write(before)
-                    + " --execute");
+            return Optional.of(command + "reset-offsets " + TerminalText.shellWord(id) + " --to-offsets "
+                    + PartitionList.write(before) + " --execute");
         }
         return isNewGroup ? Optional.of(command + "delete " + TerminalText.shellWord(id)) : Optional.empty();
     }

@@ -20,16 +20,16 @@ import picocli.CommandLine.Command;
         name = "explain",
         description = "Explain why records of a queue are not finished: which keys are stuck, who holds them, and when"
                 + " their next attempt is.",
-        footer = {"", "Examples:", "  lograft queue explain billing", "  lograft queue explain billing --key customer-7"})
+        footer = {"", "Examples:", "  lograft queue explain billing", "  lograft queue explain billing --key customer-7"
+        })
 final class ExplainQueueCommand extends QueueVerb {
     @ArgGroup
     private KeyChoice key;
 
     @Override
     protected Result run(CliContext context, Lograft cluster) {
-        QueueDescription explained = key == null
-                ? cluster.queues().explain(queue)
-                : cluster.queues().explain(queue, key.bytes());
+        QueueDescription explained =
+                key == null ? cluster.queues().explain(queue) : cluster.queues().explain(queue, key.bytes());
         long nowMs = System.currentTimeMillis();
         List<Finding> findings = QueueFindings.of(explained, nowMs);
         List<QueueHoldup> holdups = QueueHoldup.worst(explained);

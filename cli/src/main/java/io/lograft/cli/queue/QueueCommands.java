@@ -174,7 +174,9 @@ public final class QueueCommands extends NounCommand {
                     : cluster.queues().retry(queue, key.bytes());
             return Result.of(
                     Json.object("queue", queue, "retried", count),
-                    count == 0 ? "no record was waiting for a retry" : Amount.present(count, "record") + " ready again");
+                    count == 0
+                            ? "no record was waiting for a retry"
+                            : Amount.present(count, "record") + " ready again");
         }
     }
 

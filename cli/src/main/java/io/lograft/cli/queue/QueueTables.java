@@ -25,8 +25,8 @@ final class QueueTables {
 
     static Table queues(List<Map<String, Object>> rows) {
         Table table = new Table("QUEUE", "TOPICS", "ORDER", "WORKERS", "UNFINISHED", "DEAD", "EXPIRED", "OLDEST");
-        rows.forEach(row ->
-                table.row(cells(row, "queue", "topics", "ordered", "workerCount", "lag", "dead", "expired", "oldestAgeMs")));
+        rows.forEach(row -> table.row(
+                cells(row, "queue", "topics", "ordered", "workerCount", "lag", "dead", "expired", "oldestAgeMs")));
         return table;
     }
 
@@ -55,8 +55,9 @@ final class QueueTables {
     }
 
     private static Table partitions(List<QueueDescription.Progress> partitions) {
-        Table table = new Table(
-                "TOPIC PARTITION START END READY LEASED WAITING DELAYED BEHIND DYING DEAD EXPIRED OLDEST".split(" ", -1));
+        Table table =
+                new Table("TOPIC PARTITION START END READY LEASED WAITING DELAYED BEHIND DYING DEAD EXPIRED OLDEST"
+                        .split(" ", -1));
         String[] fields =
                 "topic partition startOffset endOffset ready leased waiting delayed behind dying dead expired oldestAgeMs"
                         .split(" ", -1);

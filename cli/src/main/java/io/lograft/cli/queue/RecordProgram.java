@@ -83,9 +83,7 @@ final class RecordProgram {
                     () -> copy(process.getErrorStream(), err),
                     task -> Thread.ofPlatform().daemon().start(task));
             copy(process.getInputStream(), out);
-            return new Exit(
-                    process.waitFor(),
-                    errors.join().strip().lines().reduce("", (earlier, later) -> later));
+            return new Exit(process.waitFor(), errors.join().strip().lines().reduce("", (earlier, later) -> later));
         } finally {
             running.remove(process);
             process.destroyForcibly();

@@ -44,7 +44,11 @@ final class WorkCommand extends QueueVerb {
     private static final long LOOK_EVERY_MS = 500;
     private static final int CONCURRENCY_MAX = 1_000;
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "The program and its arguments, after --.")
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments, after --.")
     private List<String> command;
 
     @Option(

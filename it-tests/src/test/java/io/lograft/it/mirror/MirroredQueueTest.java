@@ -66,7 +66,9 @@ class MirroredQueueTest {
     private void write(String... values) {
         try (Lograft cluster = Lograft.connect(eastBroker.bootstrap());
                 Producer producer = cluster.producer()) {
-            Stream.of(values).forEach(value -> producer.send(ProducerRecord.of("jobs", value)).join());
+            Stream.of(values)
+                    .forEach(value ->
+                            producer.send(ProducerRecord.of("jobs", value)).join());
         }
     }
 }

@@ -53,7 +53,8 @@ record SourceGroups(SourceConnections connections, Node broker) {
                 });
     }
 
-    private CompletableFuture<Map<String, SourceCluster.GroupState>> offsetsOf(List<ListedGroup> groups, Map<String, SourceCluster.GroupState> found) {
+    private CompletableFuture<Map<String, SourceCluster.GroupState>> offsetsOf(
+            List<ListedGroup> groups, Map<String, SourceCluster.GroupState> found) {
         int step = connections.knows(broker, ApiKeys.OFFSET_FETCH, FIRST_WITH_SEVERAL_GROUPS) ? GROUPS_PER_REQUEST : 1;
         return KafkaSourceCluster.inParts(groups, step, part -> {
                     OffsetFetchRequestData request = new OffsetFetchRequestData();
