@@ -108,7 +108,7 @@ abstract class RpcMatrix {
             ElectLeaders ReassignPartitions UpgradeMetadata SaveMetadata | alter cluster
             DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
             ListClients | describe cluster
-            DiagnoseBroker | describe cluster, describe-configs cluster
+            DiagnoseBroker | describe cluster, describe-configs cluster | | events.txt
             DescribeMirrors | describe cluster
             CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster
             ReportCopies | brokers
