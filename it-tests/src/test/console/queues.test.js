@@ -70,7 +70,7 @@ test("the queue is reset after a preview, and deleted", async () => {
   await sees("No queues yet.");
 });
 
-test("a new queue is refused without the right, and without its topic", async () => {
+test("a queue is created, but not without the right or without its topic", async () => {
   await vera.open("queues");
   await vera.press("Create queue");
   await vera.submit({ queue: "mail", topics: "orders" });
@@ -79,6 +79,9 @@ test("a new queue is refused without the right, and without its topic", async ()
   await press("Create queue");
   await submit({ queue: "mail", topics: "none" });
   await page.getByRole("dialog").getByText("UNKNOWN_TOPIC").waitFor();
+  await submit({ topics: "orders", order: "key", attempts: "4", settings: "share.retry.backoff.max.ms=1h" });
+  await sees("order by key; 4 attempts, with pauses from 1 s to 1 h; dead letters in dlq.mail");
+  await sees("has no worker for orders, where 4 records are ready");
 });
 
 test("no script failed or was smuggled in, and nothing came from outside", () => {

@@ -64,3 +64,32 @@ tests:
           - {labels: '{alertname="LograftGroupBehind"}', value: 1}
       - {expr: ALERTS, eval_time: 0m, exp_samples: []}
       - {expr: ALERTS, eval_time: 12m, exp_samples: []}
+  # The alerts on rates. Each has a series that stays below its threshold, in the job "calm".
+  - interval: 1m
+    input_series:
+      - {series: 'lograft_client_throttled_seconds_total{job="lograft",user="shop",client_id="a"}', values: 0+50x20}
+      - {series: 'lograft_client_throttled_seconds_total{job="calm",user="shop",client_id="a"}', values: 0+10x20}
+      - {series: 'lograft_requests_total{job="lograft",protocol="kafka",request="Produce"}', values: 0+100x20}
+      - {series: 'lograft_request_errors_total{job="lograft",protocol="kafka",request="Produce"}', values: 0+10x20}
+      - {series: 'lograft_requests_total{job="calm",protocol="kafka",request="Produce"}', values: 0+100x20}
+      - {series: 'lograft_request_errors_total{job="calm",protocol="kafka",request="Produce"}', values: 0+1x20}
+      - {series: 'lograft_commit_time_seconds_bucket{job="lograft",le="1"}', values: 0+90x20}
+      - {series: 'lograft_commit_time_seconds_bucket{job="lograft",le="5"}', values: 0+100x20}
+      - {series: 'lograft_commit_time_seconds_bucket{job="lograft",le="+Inf"}', values: 0+100x20}
+      - {series: 'lograft_commit_time_seconds_bucket{job="calm",le="1"}', values: 0+100x20}
+      - {series: 'lograft_commit_time_seconds_bucket{job="calm",le="+Inf"}', values: 0+100x20}
+    promql_expr_test:
+      - expr: &firing count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="LograftRequestsFailing",job="lograft"}', value: 1}
+          - {labels: '{alertname="LograftWritesSlow",job="lograft"}', value: 1}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="LograftClientThrottled",job="lograft"}', value: 1}
+          - {labels: '{alertname="LograftRequestsFailing",job="lograft"}', value: 1}
+          - {labels: '{alertname="LograftWritesSlow",job="lograft"}', value: 1}

@@ -95,9 +95,14 @@ class PlantedTroublesTest {
                 .containsExactlyInAnyOrder(
                         "CertificateAboutToExpire",
                         "CertificateExpiring",
+                        "ClientThrottled",
                         "LeaderUnreachable",
+                        "MirrorBehind",
+                        "MirrorFailed",
+                        "RequestsFailing",
                         "TransactionOpenTooLong",
-                        "VoterMissing");
+                        "VoterMissing",
+                        "WritesSlow");
     }
 
     /**

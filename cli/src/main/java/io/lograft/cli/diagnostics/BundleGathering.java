@@ -38,6 +38,8 @@ final class BundleGathering {
             "topic describe",
             "group list",
             "transaction list",
+            "queue list",
+            "mirror list",
             "client list",
             "security status");
 

@@ -4,6 +4,7 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
@@ -42,8 +43,9 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
     void checkPauses(Map<String, String> settings, List<String> topics) {
         for (String topic : topics) {
             long retentionMs = retentionMs(state.image().topic(topic));
-            for (String key : List.of(SettingTable.SHARE_BACKOFF.key(), SettingTable.SHARE_BACKOFF_MAX.key())) {
-                String pause = settings.getOrDefault(key, "");
+            for (Setting<Integer> setting : List.of(SettingTable.SHARE_BACKOFF, SettingTable.SHARE_BACKOFF_MAX)) {
+                String key = setting.key();
+                String pause = setting.plainIfUnderstood(settings.getOrDefault(key, ""));
                 if (retentionMs != FOR_EVER && pause.matches("[0-9]{1,18}") && Long.parseLong(pause) > retentionMs) {
                     throw GrpcErrors.exception(
                             ErrorCode.INVALID_CONFIG,
