@@ -149,9 +149,10 @@ class QueueWorkersTest {
             assertThat(queues.redrive("sdk-dead")).isEqualTo(new Queues.Redriven(0, 0));
         }
 
-        queues.alter("sdk-dead", Map.of(QueueKeys.ATTEMPTS, "3"), List.of());
+        queues.alter("sdk-dead", Map.of(QueueKeys.ATTEMPTS, "3", QueueKeys.BACKOFF_MAX, "1h"), List.of());
         assertThat(queues.describe("sdk-dead").settings())
                 .containsEntry(QueueKeys.ATTEMPTS, "3")
+                .containsEntry(QueueKeys.BACKOFF_MAX, "3600000")
                 .containsEntry(QueueKeys.DEAD_LETTER_TOPIC, "dlq.sdk-dead");
         queues.reset("sdk-dead", queues.planReset("sdk-dead", OffsetTarget.earliest(), List.of()));
         assertThat(queues.describe("sdk-dead").lag()).isEqualTo(1);

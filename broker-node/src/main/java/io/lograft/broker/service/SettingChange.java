@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *
  * @param removed the keys that go back to their defaults
  */
-record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
+public record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
     /** Kafka's bounds on unflushed records. The flush mode {@code commit} keeps any of them. */
     private static final List<Setting<Long>> FLUSH_BOUNDS = List.of(SettingTable.FLUSH_MESSAGES, SettingTable.FLUSH_MS);
 
@@ -63,7 +63,7 @@ record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
     }
 
     /** A broker's settings may have Kafka's names. */
-    static SettingChange of(SettingsOwner owner, Map<String, String> written, Collection<String> removed) {
+    public static SettingChange of(SettingsOwner owner, Map<String, String> written, Collection<String> removed) {
         if (owner.kind() == SettingsOwner.Kind.GROUP) {
             return plain(SettingTable.ofGroups(), written, removed);
         }

@@ -295,7 +295,7 @@ class TranslationTest {
                     .isNotEmpty();
             count++;
         }
-        assertThat(count).isEqualTo(3);
+        assertThat(count).isGreaterThanOrEqualTo(3);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.lograft.broker.api.queue;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.SettingChange;
 import io.lograft.broker.service.ShareGroups;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
@@ -15,6 +16,7 @@ import io.lograft.proto.v1.CreateQueueResponse;
 import io.lograft.proto.v1.DeleteQueueResponse;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.wire.GrpcErrors;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,8 +42,7 @@ record QueueAdministration(ShareGroups groups, QueueFacts facts, CommandSubmitte
             SortedMap<String, String> settings = new TreeMap<>(request.getDefaultSettingsMap());
             settings.keySet().removeAll(ownSettings(queue).keySet());
             settings.putAll(request.getSettingsMap());
-            return submit(new MetadataCommand.AlterSettings(
-                            SettingsOwner.group(queue), settings, new TreeSet<>(), request.getValidateOnly()))
+            return submit(alteration(queue, settings, List.of(), request.getValidateOnly()))
                     .thenCompose(done -> request.getValidateOnly()
                             ? CompletableFuture.<GroupReply>completedFuture(GroupReply.Done.INSTANCE)
                             : groups.create(queue).thenApply(QueueAdministration::accepted))
@@ -53,13 +54,17 @@ record QueueAdministration(ShareGroups groups, QueueFacts facts, CommandSubmitte
         return describe(request.getQueue())
                 .thenCompose(queue -> {
                     facts.checkPauses(request.getSetMap(), queue.getTopicsList());
-                    return submit(new MetadataCommand.AlterSettings(
-                            SettingsOwner.group(request.getQueue()),
-                            new TreeMap<>(request.getSetMap()),
-                            new TreeSet<>(request.getRemoveList()),
-                            false));
+                    return submit(alteration(request.getQueue(), request.getSetMap(), request.getRemoveList(), false));
                 })
                 .thenApply(done -> AlterQueueResponse.getDefaultInstance());
+    }
+
+    /** Values may have units, such as {@code 1h}, as for any other group. */
+    private static MetadataCommand.AlterSettings alteration(
+            String queue, Map<String, String> written, List<String> removed, boolean isValidateOnly) {
+        SettingsOwner owner = SettingsOwner.group(queue);
+        SettingChange change = SettingChange.of(owner, written, removed);
+        return new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), isValidateOnly);
     }
 
     CompletableFuture<DescribeQueueResponse> describe(String queue) {
