@@ -3,7 +3,9 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.MirrorRules;
 import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -17,7 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,19 +40,19 @@ public final class TopicChanges {
 
     private final CommandSubmitter controller;
     private final TopicDefaults defaults;
-    private final IntSupplier metadataVersion;
+    private final Supplier<ClusterImage> image;
     private final SecureRandom random = new SecureRandom();
 
     /** {@code defaults}: for the values that a request leaves out. */
-    public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, IntSupplier metadataVersion) {
+    public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
         this.controller = controller;
         this.defaults = defaults;
-        this.metadataVersion = metadataVersion;
+        this.image = image;
     }
 
     /** The same changes as parts of one request: their replies come after the batch has ended. */
     public TopicChanges in(CommandBatch batch) {
-        return new TopicChanges(controller.redirectedTo(batch), defaults, metadataVersion);
+        return new TopicChanges(controller.redirectedTo(batch), defaults, image);
     }
 
     /** {@code partitionCount} and {@code replicationFactor}: 0 for the default. */
@@ -100,7 +101,7 @@ public final class TopicChanges {
 
     /** The settings that a topic has if it is created with these. */
     public SortedMap<String, String> stored(Map<String, String> settings) {
-        return SettingChange.ofTopic(settings, List.of(), metadataVersion.getAsInt())
+        return SettingChange.ofTopic(settings, List.of(), image.get().metadataVersion())
                 .set();
     }
 
@@ -151,7 +152,7 @@ public final class TopicChanges {
     public CompletableFuture<CommandReply> alter(
             String name, Map<String, String> set, Collection<String> removed, boolean validateOnly) {
         return submit(name, set, removed, () -> {
-            int version = metadataVersion.getAsInt();
+            int version = image.get().metadataVersion();
             SettingChange change = SettingChange.ofTopic(set, removed, version).withDefaults(defaults, version);
             return new MetadataCommand.AlterTopic(name, change.set(), change.removed(), validateOnly);
         });
@@ -164,7 +165,14 @@ public final class TopicChanges {
                         ? TopicRules.checkName(name)
                         : checkSizes("topic '" + name + "'", settings, keys))
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> controller.submit(command.get()));
+                .orElseGet(() -> submit(command.get()));
+    }
+
+    private CompletableFuture<CommandReply> submit(MetadataCommand command) {
+        Optional<CommandReply> refusal = command instanceof MetadataCommand.AlterTopic change
+                ? MirrorRules.checkKeepsPolicy(image.get(), change)
+                : Optional.empty();
+        return refusal.map(CompletableFuture::completedFuture).orElseGet(() -> controller.submit(command));
     }
 
     /**

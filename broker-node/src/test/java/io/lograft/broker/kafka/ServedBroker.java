@@ -167,7 +167,7 @@ public final class ServedBroker implements AutoCloseable {
                                 new TopicChanges(
                                         metadata::submit,
                                         TopicDefaults.STANDARD,
-                                        () -> metadata.image().metadataVersion()),
+                                        metadata::image),
                                 this::submit,
                                 true),
                         new KafkaService.Settings(new RuntimeChanges(metadata::submit), settings),

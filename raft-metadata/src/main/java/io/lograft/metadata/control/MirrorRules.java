@@ -92,6 +92,24 @@ public final class MirrorRules {
                 .map(link -> Decision.refused(ErrorCode.TOPIC_READ_ONLY, link.refusalToWrite(topicName)));
     }
 
+    /**
+     * The refusal of a client's change of a mirrored topic's cleanup policy. The mirror would undo it, but until then the
+     * copy could drop records that the source keeps. The broker that takes the request asks this, because the mirror's
+     * own changes are the same command.
+     */
+    public static Optional<CommandReply> checkKeepsPolicy(ClusterImage image, MetadataCommand.AlterTopic change) {
+        String key = SettingTable.CLEANUP_POLICY.topicKey();
+        return image.topic(change.name())
+                .filter(topic -> change.set().containsKey(key)
+                        ? !change.set().get(key).equals(topic.configs().get(key))
+                        : change.remove().contains(key) && topic.configs().containsKey(key))
+                .flatMap(topic -> image.mirrors().readOnlyLink(topic.id()))
+                .map(link -> CommandReply.refused(
+                        ErrorCode.TOPIC_READ_ONLY,
+                        "topic " + change.name() + " gets its " + key + " from mirror " + link.mirror()
+                                + "; change it at the source, or promote the topic first"));
+    }
+
     private static Decision define(ClusterImage image, Mirror mirror) {
         return check(image, mirror)
                 .map(refusal -> new Decision(List.of(), refusal))

@@ -88,6 +88,27 @@ class MirrorRulesTest {
     }
 
     @Test
+    void aClientChangesTheCleanupPolicyOnlyOnceTheTopicIsWritable() {
+        accept(new MirrorChange.LinkNew(LINK, topic(Map.of("cleanup.policy", "compact"))));
+
+        assertThat(refusalOf(Map.of("cleanup.policy", "delete")).orElseThrow().error())
+                .isEqualTo(ErrorCode.TOPIC_READ_ONLY);
+        assertThat(refusalOf(Map.of(), "cleanup.policy")).isPresent();
+        assertThat(refusalOf(Map.of("cleanup.policy", "compact", "min.insync.replicas", "1"), "retention.ms"))
+                .isEmpty();
+
+        accept(new MirrorChange.Advance(ORDERS, TopicLink.State.STOPPING, List.of()));
+        accept(new MirrorChange.Advance(ORDERS, TopicLink.State.PROMOTED, List.of(5L, 9L)));
+        assertThat(refusalOf(Map.of("cleanup.policy", "delete"))).isEmpty();
+    }
+
+    private Optional<CommandReply> refusalOf(Map<String, String> set, String... removed) {
+        return MirrorRules.checkKeepsPolicy(
+                image,
+                new MetadataCommand.AlterTopic("orders", new TreeMap<>(set), new TreeSet<>(List.of(removed)), false));
+    }
+
+    @Test
     void aTopicBecomesWritableOnlyAfterItHasStopped() {
         accept(new MirrorChange.LinkNew(LINK, topic(Map.of())));
         MirrorChange promote = new MirrorChange.Advance(ORDERS, TopicLink.State.PROMOTED, List.of(5L, 9L));

@@ -111,7 +111,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
         this.state = state;
         this.controller = controller;
         this.changes =
-                new TopicChanges(controller, defaults, () -> state.image().metadataVersion());
+                new TopicChanges(controller, defaults, state::image);
         this.defaults = defaults;
         this.quorum = quorum;
         this.leadership = leadership;

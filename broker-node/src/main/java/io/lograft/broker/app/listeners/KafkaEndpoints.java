@@ -95,7 +95,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                                 new TopicChanges(
                                         parts.topicCommands(),
                                         config.topics(),
-                                        () -> session.image().metadataVersion()),
+                                        session::image),
                                 session::submit,
                                 kafka.createsTopics()),
                         new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
