@@ -1,9 +1,13 @@
 package io.lograft.it.mirror;
 
 import static io.lograft.it.mirror.MirrorChecks.PATIENCE;
-import static io.lograft.it.mirror.MirrorChecks.awaitMirror;
+import static io.lograft.it.mirror.MirrorChecks.awaitAll;
 import static io.lograft.it.mirror.MirrorChecks.lograft;
 import static io.lograft.it.mirror.MirrorChecks.records;
+import static io.lograft.it.mirror.MovedApplications.createTopics;
+import static io.lograft.it.mirror.MovedApplications.goesOn;
+import static io.lograft.it.mirror.MovedApplications.lastOfEachKey;
+import static io.lograft.it.mirror.MovedApplications.readAndCommit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,7 +16,6 @@ import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Shell;
 import io.lograft.it.kafka.ExampleClients;
-import io.lograft.it.kafka.KilledProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,15 +23,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -52,8 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 class KafkaMigrationTest {
     private static final Path GUIDE = Shell.ROOT.resolve("docs/guides/migrate-from-a-running-kafka.md");
-    private static final int KEYS = 5;
-    private static final int STEP = 100;
 
     /** On a slow machine, {@code -Dmirror.brokers=1} makes the kill a restart of the only leader. */
     @RegisterExtension
@@ -66,31 +62,21 @@ class KafkaMigrationTest {
     Path directory;
 
     private RealKafka kafka;
+    private MovedApplications applications;
 
     @BeforeEach
     void startKafka() throws Exception {
         kafka = new RealKafka(directory.resolve("kafka"));
         kafka.start();
+        applications = new MovedApplications(directory);
+        createTopics(kafka.address());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
-            Map<String, String> compacted =
-                    Map.of("cleanup.policy", "compact", "segment.ms", "1000", "min.cleanable.dirty.ratio", "0.01");
-            admin.createTopics(List.of(
-                            topic("payments", 3),
-                            topic("latest", 1).configs(compacted),
-                            topic("words", 2),
-                            topic("counts", 2)))
-                    .all()
-                    .get();
             admin.createAcls(List.of(new AclBinding(
                             new ResourcePattern(ResourceType.TOPIC, "reports", PatternType.PREFIXED),
                             new AccessControlEntry("User:alice", "*", AclOperation.READ, AclPermissionType.ALLOW))))
                     .all()
                     .get();
         }
-    }
-
-    private static NewTopic topic(String name, int partitions) {
-        return new NewTopic(name, partitions, (short) 1);
     }
 
     @AfterEach
@@ -122,10 +108,10 @@ class KafkaMigrationTest {
 
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
                 SourceLoad load = new SourceLoad(kafka.address())) {
-            count(kafka.address(), ExampleClients.java("StreamsCount"), "state-at-kafka", 1);
+            applications.countWithStreams(kafka.address());
             followUpTo(guide, "mirror describe");
             load.awaitRounds(10);
-            billing = readAndCommit("billing");
+            billing = readAndCommit(kafka.address(), "billing");
             List<Integer> leader = List.of(cluster.admin()
                     .describeTopic("payments")
                     .partitions()
@@ -137,18 +123,13 @@ class KafkaMigrationTest {
             brokers.restart(leader);
             kafka.start();
             load.awaitRounds(20);
-            shipping = readAndCommit("shipping");
+            shipping = readAndCommit(kafka.address(), "shipping");
             load.awaitRounds(3);
             Eventually.holds(
                     PATIENCE,
                     "the group is here",
                     () -> !cluster.admin().groups().committed("billing").isEmpty());
-            awaitMirror(
-                    cluster,
-                    "old",
-                    "all is mirrored",
-                    mirror -> mirror.partitions().stream()
-                            .allMatch(copy -> copy.state().equals("mirroring")));
+            awaitAll(cluster, "old", "mirroring");
             anOpenTransactionPreventsThePromotion();
             followUpTo(guide, "mirror promote");
         }
@@ -160,10 +141,10 @@ class KafkaMigrationTest {
                 .isEqualTo(payments);
         assertThat(lastOfEachKey(brokers.kafkaBootstrap())).hasSize(25).isEqualTo(lastOfEachKey(kafka.address()));
         assertThat(lograft(brokers, "topic describe payments").orFail()).contains("2592000000");
-        goesOn("billing", billing, payments);
-        goesOn("shipping", shipping, payments);
+        goesOn(brokers.kafkaBootstrap(), "billing", billing, payments);
+        goesOn(brokers.kafkaBootstrap(), "shipping", shipping, payments);
         kafka.kill();
-        count(brokers.kafkaBootstrap(), ExampleClients.java("StreamsCount"), "state-at-lograft", 2);
+        applications.countWithStreams(brokers.kafkaBootstrap());
         brokers.ids().forEach(id -> assertThat(brokers.said(id)).doesNotContain(RealKafka.PASSWORD));
     }
 
@@ -172,10 +153,10 @@ class KafkaMigrationTest {
         assumeTrue(ExampleClients.isBuilt("flink"));
         oneBroker.start(directory.resolve("brokers"), MirrorChecks.SETTINGS);
         lograft(oneBroker, "mirror create old --from " + kafka.address()).orFail();
-        count(kafka.address(), ExampleClients.framework("flink", "FlinkCount"), "checkpoints", 1);
+        applications.countWithFlink(kafka.address());
         lograft(oneBroker, "mirror promote old").orFail();
         kafka.kill();
-        count(oneBroker.kafkaBootstrap(), ExampleClients.framework("flink", "FlinkCount"), "checkpoints", 2);
+        applications.countWithFlink(oneBroker.kafkaBootstrap());
     }
 
     private void anOpenTransactionPreventsThePromotion() throws Exception {
@@ -208,85 +189,5 @@ class KafkaMigrationTest {
         while (!guide.isEmpty() && !guide.peek().startsWith(command)) {
             lograft(brokers, guide.remove()).orFail();
         }
-    }
-
-    private Map<TopicPartition, OffsetAndMetadata> readAndCommit(String group) {
-        try (KafkaConsumer<String, String> consumer =
-                MirrorChecks.consumer(kafka.address(), Map.of("group.id", group, "auto.offset.reset", "earliest"))) {
-            consumer.assign(payments());
-            assertThat(MirrorChecks.rest(consumer)).isNotEmpty();
-            consumer.commitSync();
-            return consumer.committed(payments());
-        }
-    }
-
-    private void goesOn(String group, Map<TopicPartition, OffsetAndMetadata> committed, List<MirrorChecks.Seen> all) {
-        try (KafkaConsumer<String, String> consumer =
-                MirrorChecks.consumer(brokers.kafkaBootstrap(), Map.of("group.id", group))) {
-            consumer.assign(payments());
-            assertThat(MirrorChecks.rest(consumer))
-                    .isNotEmpty()
-                    .isEqualTo(all.stream()
-                            .filter(one -> one.offset()
-                                    >= committed
-                                            .get(new TopicPartition("payments", one.partition()))
-                                            .offset())
-                            .toList());
-        }
-    }
-
-    private static Set<TopicPartition> payments() {
-        return IntStream.range(0, 3)
-                .mapToObj(number -> new TopicPartition("payments", number))
-                .collect(Collectors.toSet());
-    }
-
-    private static Map<String, MirrorChecks.Seen> lastOfEachKey(String address) {
-        return records(address, "latest").stream()
-                .collect(Collectors.toMap(MirrorChecks.Seen::key, Function.identity(), (first, second) -> second));
-    }
-
-    /** Writes more words, and runs the application until each key has had each count once. */
-    private void count(String address, String[] command, String state, int round) throws IOException {
-        try (KafkaProducer<String, String> producer = MirrorChecks.producer(address, Map.of())) {
-            IntStream.range(0, STEP)
-                    .forEach(i -> producer.send(new ProducerRecord<>("words", "k" + i % KEYS, "k" + i % KEYS)));
-        }
-        Path stateDirectory = directory.resolve(state);
-        try (KilledProgram application = new KilledProgram(
-                directory.resolve("printed-" + round),
-                directory,
-                command,
-                address,
-                "words",
-                "counts",
-                stateDirectory.toString())) {
-            Eventually.holds(
-                    PATIENCE,
-                    () -> "all is counted: " + application.tail(),
-                    () -> records(address, "counts").size() >= round * STEP);
-            if (state.equals("checkpoints")) {
-                // A checkpoint that still names a transaction of the source cannot be restored elsewhere.
-                long taken = lastCheckpoint(stateDirectory);
-                Eventually.holds(
-                        PATIENCE,
-                        "a checkpoint without records",
-                        () -> lastCheckpoint(stateDirectory) > taken + 2 || round > 1);
-            }
-        }
-        assertThat(records(address, "counts").stream().map(one -> one.key() + "=" + one.value()))
-                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, round * STEP)
-                        .mapToObj(i -> "k" + i % KEYS + "=" + (i / KEYS + 1))
-                        .toList());
-    }
-
-    /** Flink deletes old checkpoints meanwhile, so this looks at names only. */
-    private static long lastCheckpoint(Path checkpoints) {
-        return Stream.of(checkpoints.toFile().listFiles())
-                .flatMap(job -> Stream.of(job.list()))
-                .filter(name -> name.startsWith("chk-"))
-                .mapToLong(name -> Long.parseLong(name.substring("chk-".length())))
-                .max()
-                .orElse(0);
     }
 }

@@ -46,6 +46,16 @@ final class MirrorChecks {
                 PATIENCE, () -> what + ": " + mirrors.describe(name), () -> condition.test(mirrors.describe(name)));
     }
 
+    /** Waits until each partition is in this state. */
+    static void awaitAll(Lograft cluster, String name, String state) {
+        awaitMirror(
+                cluster,
+                name,
+                "each partition is " + state,
+                mirror -> mirror.partitions().stream()
+                        .allMatch(copy -> copy.state().equals(state)));
+    }
+
     /** Waits until the copy of a partition ends at this offset. */
     static void awaitEnd(Lograft cluster, String name, String partition, long offset) {
         awaitMirror(

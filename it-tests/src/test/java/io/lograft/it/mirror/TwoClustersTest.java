@@ -1,6 +1,7 @@
 package io.lograft.it.mirror;
 
 import static io.lograft.it.mirror.MirrorChecks.PATIENCE;
+import static io.lograft.it.mirror.MirrorChecks.awaitAll;
 import static io.lograft.it.mirror.MirrorChecks.awaitEnd;
 import static io.lograft.it.mirror.MirrorChecks.awaitMirror;
 import static io.lograft.it.mirror.MirrorChecks.lograft;
@@ -80,9 +81,9 @@ class TwoClustersTest {
             isReadOnly(cluster);
             followsTheSource(old, cluster);
 
-            assertThat(page(west, "/api/mirrors")).contains("\"name\":\"old\"");
-            assertThat(page(west, "/api/mirror?mirror=old")).contains("\"endOffset\":14");
-            assertThat(page(west, "/metrics")).contains("lograft_mirror_lag_seconds{mirror=\"old\"}");
+            awaitPage(west, "/api/mirrors", "\"name\":\"old\"");
+            awaitPage(west, "/api/mirror?mirror=old", "\"endOffset\":14");
+            awaitPage(west, "/metrics", "lograft_mirror_lag_seconds{mirror=\"old\"}");
             assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +8 +0 +same");
             write(east, "orders", 2);
             assertThat(lograft(west, "mirror promote old").orFail()).containsPattern("orders +0 +promoted +16");
@@ -103,6 +104,7 @@ class TwoClustersTest {
                     .containsPattern("orders +2 +reverse")
                     .doesNotContain("saved");
             awaitEnd(old, "back", "orders-0", 20);
+            awaitAll(old, "back", "mirroring");
             lograft(east, "mirror verify back").orFail();
         }
     }
@@ -133,6 +135,8 @@ class TwoClustersTest {
         assertThatThrownBy(() -> cluster.admin().deleteRecords(Map.of(ORDERS, 5L)))
                 .hasMessageContaining("TOPIC_READ_ONLY");
         assertThatThrownBy(() -> cluster.admin().addPartitions("orders", 5)).hasMessageContaining("TOPIC_READ_ONLY");
+        assertThatThrownBy(() -> cluster.admin().alterTopic("orders", Map.of("cleanup.policy", "compact"), List.of()))
+                .hasMessageContaining("change it at the source");
         assertThat(lograft(west, "mirror delete old").err()).contains("read-only topics: orders");
     }
 
@@ -146,6 +150,7 @@ class TwoClustersTest {
                 "old",
                 "three partitions",
                 mirror -> mirror.partitions().size() == 3);
+        awaitAll(cluster, "old", "mirroring");
         Eventually.holds(
                 PATIENCE,
                 "the setting and the log start follow",
@@ -175,12 +180,7 @@ class TwoClustersTest {
             aRecreatedTopicFailsAndIsCopiedAgainOnRequest(cluster);
 
             lograft(west, "mirror pause old").orFail();
-            awaitMirror(
-                    cluster,
-                    "old",
-                    "all is stopped",
-                    mirror -> mirror.partitions().stream()
-                            .allMatch(copy -> copy.state().equals("stopped")));
+            awaitAll(cluster, "old", "stopped");
             write(east, "orders", 3);
             east.kill(east.ids());
             assertThat(lograft(west, "mirror failover old").orFail())
@@ -192,6 +192,9 @@ class TwoClustersTest {
                     .containsExactly(10L, 11L, 12L, 13L, 14L);
 
             east.restart(east.ids());
+            // A broker that is ready may not lead its partitions yet.
+            assertThat(records(east.kafkaBootstrap(), "orders")).hasSize(13);
+            assertThat(records(east.kafkaBootstrap(), "recreated")).hasSize(4);
             assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +10 +0 +same");
             Path saved = directory.resolve("saved.jsonl");
             assertThat(lograft(
@@ -223,6 +226,11 @@ class TwoClustersTest {
         assertThat(lograft(west, "mirror verify old").status()).isOne();
         lograft(west, "topic delete recreated").orFail();
         awaitEnd(cluster, "old", "recreated-0", 4);
+    }
+
+    /** A page leaves out the figures of a broker that is slow to report them. */
+    private static void awaitPage(ClusterProcesses brokers, String path, String text) {
+        Eventually.holds(PATIENCE, path + " has " + text, () -> page(brokers, path).contains(text));
     }
 
     private static String page(ClusterProcesses brokers, String path) throws IOException {

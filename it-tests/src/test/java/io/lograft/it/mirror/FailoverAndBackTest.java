@@ -1,0 +1,272 @@
+package io.lograft.it.mirror;
+
+import static io.lograft.it.mirror.MirrorChecks.PATIENCE;
+import static io.lograft.it.mirror.MirrorChecks.awaitAll;
+import static io.lograft.it.mirror.MirrorChecks.awaitEnd;
+import static io.lograft.it.mirror.MirrorChecks.awaitMirror;
+import static io.lograft.it.mirror.MirrorChecks.lograft;
+import static io.lograft.it.mirror.MirrorChecks.records;
+import static io.lograft.it.mirror.MovedApplications.createTopics;
+import static io.lograft.it.mirror.MovedApplications.goesOn;
+import static io.lograft.it.mirror.MovedApplications.lastOfEachKey;
+import static io.lograft.it.mirror.MovedApplications.readAndCommit;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.MirrorDescription;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
+import io.lograft.it.Operator;
+import io.lograft.it.kafka.ExampleClients;
+import io.lograft.it.mirror.MirrorChecks.Seen;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A replicated Lograft in the west mirrors one in the east, which is written to, while brokers of both are killed. The east
+ * fails, the applications move to the west, and later back.
+ */
+@Tag("kafka")
+@Tag("programs")
+class FailoverAndBackTest {
+    private static final int THROTTLE = 100_000;
+    private static final List<TopicPartition> PAYMENTS = IntStream.range(0, 3)
+            .mapToObj(number -> new TopicPartition("payments", number))
+            .toList();
+
+    /** The broker of the west that does not vote. */
+    private static final List<Integer> VICTIM = List.of(2);
+
+    @RegisterExtension
+    final ClusterProcesses east = new ClusterProcesses(1).withKafka();
+
+    @RegisterExtension
+    final ClusterProcesses west = new ClusterProcesses(2).withKafka();
+
+    @TempDir
+    Path directory;
+
+    private Lograft atEast;
+    private Lograft atWest;
+    private MovedApplications applications;
+    private Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> billing;
+    private Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> shipping;
+
+    @Test
+    void recordsGroupsAndStreamsGoOnInBothDirections() throws Exception {
+        assumeTrue(ExampleClients.isBuilt("java"));
+        Operator eastAdmin = launch(east, "east");
+        Operator westAdmin = launch(west, "west");
+        east.awaitReady(east.ids());
+        west.awaitReady(west.ids());
+        try (Lograft old = Lograft.connect(east.bootstrap());
+                Lograft cluster = Lograft.connect(west.bootstrap())) {
+            atEast = old;
+            atWest = cluster;
+            applications = new MovedApplications(directory);
+            createTopics(east.kafkaBootstrap());
+            lograft(east, "topic create backlog").orFail();
+            applications.countWithStreams(east.kafkaBootstrap());
+            try (SourceLoad load = new SourceLoad(east.kafkaBootstrap())) {
+                load.awaitRounds(20);
+                awaitCompaction(east);
+                createWithAcls(eastAdmin, westAdmin);
+                theThrottleHoldsABacklogBack();
+                billing = readAndCommit(east.kafkaBootstrap(), "billing");
+                survivesKills(load);
+                failOver(load);
+            }
+            int missing = goOnInTheWest();
+            goBack(missing);
+        }
+    }
+
+    /** ACLs need security. In its optional mode, the applications need no certificates. */
+    private Operator launch(ClusterProcesses brokers, String name) throws IOException {
+        Path security = directory.resolve(name + "-security");
+        brokers.startSome(
+                List.of(),
+                directory.resolve(name),
+                "security.dir=" + security,
+                "security.mode=optional",
+                "offsets.topic.num.partitions=1",
+                "transaction.state.log.num.partitions=1",
+                "mirror.offsets.interval.ms=1000",
+                "log.cleaner.backoff.ms=2000",
+                "min.insync.replicas=1",
+                // Only a kill is to take a replica out of the ISR, also on a busy machine.
+                "broker.session.timeout.ms=8000",
+                "replica.lag.time.max.ms=30000");
+        Operator admin = new Operator(brokers, security.toString());
+        admin.runs("security init");
+        brokers.launch(brokers.ids());
+        return admin;
+    }
+
+    private static void awaitCompaction(ClusterProcesses brokers) {
+        Eventually.holds(PATIENCE, "the compacted topic has lost records", () -> {
+            List<Seen> kept = records(brokers.kafkaBootstrap(), "latest");
+            return kept.size() <= kept.getLast().offset();
+        });
+    }
+
+    private void createWithAcls(Operator eastAdmin, Operator westAdmin) {
+        eastAdmin.runs("security grant alice read topic:payments --group billing");
+        String create = "mirror create old --acls --throttle " + THROTTLE + " --from " + east.kafkaBootstrap();
+        assertThat(lograft(west, create).err()).contains("signed in");
+        assertThat(atWest.admin().listTopics().toString()).doesNotContain("payments");
+
+        assertThat(westAdmin.runs(create)).contains("User:alice");
+        westAdmin.sees("security rules alice", "billing");
+        assertThat(westAdmin.runs("security rules alice"))
+                .contains("payments")
+                .isEqualTo(eastAdmin.runs("security rules alice"));
+        awaitAll(atWest, "old", "mirroring");
+    }
+
+    /** A slow machine only makes it take longer. The last fetch is not waited for, so one second is given. */
+    private void theThrottleHoldsABacklogBack() {
+        long startNs = System.nanoTime();
+        try (KafkaProducer<String, String> producer = MirrorChecks.producer(east.kafkaBootstrap(), Map.of())) {
+            IntStream.range(0, 120)
+                    .forEach(i -> producer.send(new ProducerRecord<>("backlog", "x".repeat(THROTTLE / 10))));
+        }
+        awaitEnd(atWest, "old", "backlog-0", 120);
+        Duration taken = Duration.ofNanos(System.nanoTime() - startNs);
+        System.out.println("the backlog of 12 seconds took " + taken);
+        assertThat(taken).isGreaterThan(Duration.ofSeconds(11));
+    }
+
+    private void survivesKills(SourceLoad load) throws Exception {
+        awaitReplicas();
+        assertThat(atWest.admin().describeTopic("payments").partitions())
+                .anyMatch(partition -> VICTIM.contains(partition.leader()));
+        west.kill(VICTIM);
+        load.awaitRounds(10);
+        awaitPayments();
+        east.kill(east.ids());
+        west.launch(VICTIM);
+        east.restart(east.ids());
+        west.awaitReady(VICTIM);
+        load.awaitRounds(10);
+        awaitReplicas();
+        shipping = readAndCommit(east.kafkaBootstrap(), "shipping");
+        load.awaitRounds(10);
+        awaitPayments();
+    }
+
+    private void awaitReplicas() {
+        Eventually.holds(
+                PATIENCE,
+                "both replicas are in sync",
+                () -> atWest.admin().describeTopic("payments").partitions().stream()
+                        .allMatch(partition -> partition.isr().size() == 2));
+    }
+
+    /** Waits until the copy has the payments that are committed now. */
+    private void awaitPayments() {
+        Map<TopicPartition, Long> ends = atEast.admin().endOffsets(PAYMENTS, Isolation.COMMITTED);
+        awaitMirror(
+                atWest,
+                "old",
+                "the copy reaches " + ends,
+                mirror -> PAYMENTS.stream()
+                        .allMatch(partition -> ends(mirror).get(partition) >= ends.get(partition)));
+    }
+
+    private static Map<TopicPartition, Long> ends(MirrorDescription mirror) {
+        return mirror.partitions().stream()
+                .collect(Collectors.toMap(
+                        MirrorDescription.Partition::partition,
+                        copy -> copy.endOffset().orElse(-1)));
+    }
+
+    private void awaitSameOffsets() {
+        for (String group : List.of("billing", "shipping", "streams-count")) {
+            Eventually.holds(
+                    PATIENCE,
+                    () -> "both clusters have the offsets of " + group + ": "
+                            + atEast.admin().groups().committed(group) + " and "
+                            + atWest.admin().groups().committed(group),
+                    () -> atEast.admin()
+                            .groups()
+                            .committed(group)
+                            .equals(atWest.admin().groups().committed(group)));
+        }
+    }
+
+    /** The east dies under load. When it returns, its producers write on, so it surely has records that the west lacks. */
+    private void failOver(SourceLoad load) throws Exception {
+        awaitSameOffsets();
+        awaitAll(atWest, "old", "mirroring");
+        east.kill(east.ids());
+        try {
+            assertThat(lograft(west, "mirror failover old").orFail()).containsPattern("payments +0 +failed-over");
+        } finally {
+            // The load cannot end without its broker.
+            east.restart(east.ids());
+        }
+        load.awaitRounds(5);
+    }
+
+    /** Returns the number of committed payments that only the east has. */
+    private int goOnInTheWest() throws IOException {
+        Map<TopicPartition, Long> ends = ends(atWest.admin().mirrors().describe("old"));
+        List<Seen> written = records(east.kafkaBootstrap(), "payments");
+        List<Seen> copied = records(west.kafkaBootstrap(), "payments");
+        assertThat(copied)
+                .hasSizeGreaterThan(300)
+                .hasSizeLessThan(written.size())
+                .isEqualTo(written.stream()
+                        .filter(one -> one.offset() < ends.get(PAYMENTS.get(one.partition())))
+                        .toList());
+        lograft(west, "mirror verify old").orFail();
+        awaitCompaction(west);
+        assertThat(lastOfEachKey(west.kafkaBootstrap())).hasSize(25);
+        goesOn(west.kafkaBootstrap(), "billing", billing, copied);
+        goesOn(west.kafkaBootstrap(), "shipping", shipping, copied);
+        applications.countWithStreams(west.kafkaBootstrap());
+        return written.size() - copied.size();
+    }
+
+    private void goBack(int missing) throws Exception {
+        Path saved = directory.resolve("saved.jsonl");
+        try (SourceLoad load = new SourceLoad(west.kafkaBootstrap())) {
+            load.awaitRounds(5);
+            lograft(east, "mirror create back --reverse --save " + saved + " --from " + west.kafkaBootstrap())
+                    .orFail();
+            billing = readAndCommit(west.kafkaBootstrap(), "billing");
+            load.awaitRounds(5);
+        }
+        assertThat(Files.readAllLines(saved))
+                .filteredOn(line -> line.contains("\"payments\""))
+                .hasSize(missing);
+        // The offsets of Streams are copied only after the session of its killed member has expired in the east.
+        awaitSameOffsets();
+        lograft(east, "mirror promote back").orFail();
+
+        List<Seen> payments = records(west.kafkaBootstrap(), "payments");
+        assertThat(records(east.kafkaBootstrap(), "payments")).isEqualTo(payments);
+        assertThat(lastOfEachKey(east.kafkaBootstrap())).hasSize(25).isEqualTo(lastOfEachKey(west.kafkaBootstrap()));
+        west.kill(west.ids());
+        goesOn(east.kafkaBootstrap(), "billing", billing, payments);
+        goesOn(east.kafkaBootstrap(), "shipping", shipping, payments);
+        applications.countWithStreams(east.kafkaBootstrap());
+    }
+}
