@@ -164,10 +164,7 @@ public final class ServedBroker implements AutoCloseable {
                         new QuorumReader(new LoneVoter(), leader -> Optional.empty()),
                         new FuzzedDirectories(),
                         new KafkaService.Topics(
-                                new TopicChanges(
-                                        metadata::submit,
-                                        TopicDefaults.STANDARD,
-                                        metadata::image),
+                                new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image),
                                 this::submit,
                                 true),
                         new KafkaService.Settings(new RuntimeChanges(metadata::submit), settings),

@@ -186,8 +186,7 @@ class FailoverAndBackTest {
                 atWest,
                 "old",
                 "the copy reaches " + ends,
-                mirror -> PAYMENTS.stream()
-                        .allMatch(partition -> ends(mirror).get(partition) >= ends.get(partition)));
+                mirror -> PAYMENTS.stream().allMatch(partition -> ends(mirror).get(partition) >= ends.get(partition)));
     }
 
     private static Map<TopicPartition, Long> ends(MirrorDescription mirror) {

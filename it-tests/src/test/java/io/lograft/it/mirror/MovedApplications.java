@@ -1,7 +1,6 @@
 package io.lograft.it.mirror;
 
 import static io.lograft.it.mirror.MirrorChecks.PATIENCE;
-import static io.lograft.it.mirror.MirrorChecks.lograft;
 import static io.lograft.it.mirror.MirrorChecks.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,9 +72,12 @@ final class MovedApplications {
     }
 
     /** The group gets exactly those of all payments that it has not read yet. */
-    static void goesOn(String address, String group, Map<TopicPartition, OffsetAndMetadata> committed, List<MirrorChecks.Seen> all) {
-        try (KafkaConsumer<String, String> consumer =
-                MirrorChecks.consumer(address, Map.of("group.id", group))) {
+    static void goesOn(
+            String address,
+            String group,
+            Map<TopicPartition, OffsetAndMetadata> committed,
+            List<MirrorChecks.Seen> all) {
+        try (KafkaConsumer<String, String> consumer = MirrorChecks.consumer(address, Map.of("group.id", group))) {
             consumer.assign(payments());
             assertThat(MirrorChecks.rest(consumer))
                     .isNotEmpty()
@@ -117,13 +119,13 @@ final class MovedApplications {
         }
         Path stateDirectory = directory.resolve(state);
         try (KilledProgram application = new KilledProgram(
-                directory.resolve("printed-" + round),
-                directory,
-                command,
-                address,
-                "words",
-                "counts",
-                stateDirectory.toString());
+                        directory.resolve("printed-" + round),
+                        directory,
+                        command,
+                        address,
+                        "words",
+                        "counts",
+                        stateDirectory.toString());
                 KafkaConsumer<String, String> counts = MirrorChecks.consumer(
                         address, Map.of("auto.offset.reset", "earliest", "fetch.max.wait.ms", "500"))) {
             counts.assign(List.of(new TopicPartition("counts", 0), new TopicPartition("counts", 1)));

@@ -67,6 +67,8 @@ final class RealKafka implements AutoCloseable {
                 transaction.state.log.replication.factor=1
                 transaction.state.log.min.isr=1
                 transaction.state.log.num.partitions=1
+                # Flink asks for one hour.
+                transaction.max.timeout.ms=3600000
                 group.initial.rebalance.delay.ms=0
                 log.retention.hours=720
                 log.cleaner.backoff.ms=500

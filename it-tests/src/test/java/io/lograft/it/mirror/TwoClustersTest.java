@@ -230,7 +230,8 @@ class TwoClustersTest {
 
     /** A page leaves out the figures of a broker that is slow to report them. */
     private static void awaitPage(ClusterProcesses brokers, String path, String text) {
-        Eventually.holds(PATIENCE, path + " has " + text, () -> page(brokers, path).contains(text));
+        Eventually.holds(
+                PATIENCE, path + " has " + text, () -> page(brokers, path).contains(text));
     }
 
     private static String page(ClusterProcesses brokers, String path) throws IOException {

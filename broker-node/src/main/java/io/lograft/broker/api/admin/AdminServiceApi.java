@@ -110,8 +110,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             Deletion deletion) {
         this.state = state;
         this.controller = controller;
-        this.changes =
-                new TopicChanges(controller, defaults, state::image);
+        this.changes = new TopicChanges(controller, defaults, state::image);
         this.defaults = defaults;
         this.quorum = quorum;
         this.leadership = leadership;

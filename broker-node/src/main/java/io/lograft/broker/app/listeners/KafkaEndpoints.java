@@ -92,10 +92,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                         services.quorum(),
                         parts.directories(),
                         new KafkaService.Topics(
-                                new TopicChanges(
-                                        parts.topicCommands(),
-                                        config.topics(),
-                                        session::image),
+                                new TopicChanges(parts.topicCommands(), config.topics(), session::image),
                                 session::submit,
                                 kafka.createsTopics()),
                         new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
