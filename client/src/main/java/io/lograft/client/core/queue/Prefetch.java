@@ -3,14 +3,22 @@ package io.lograft.client.core.queue;
 /**
  * How many records a worker takes beyond its free places: as many as it has lately finished in one short window. A worker
  * with slow records takes none, so that it holds nothing that another worker could begin.
+ *
+ * <p>The window is measured twice. By the clock, it counts the work of all handlers. By the handlers' own time, it leaves
+ * out the waits for the leader. Otherwise a worker whose leader is further away than the window would stay at one record.
  */
 final class Prefetch {
     private static final long WINDOW_MS = 50;
+    private static final long FORGOTTEN_AFTER_MS = 2_000;
 
     private final int recordsMax;
     private long window;
     private int countNow;
     private int countBefore;
+    /** Rises by one for each record, and settles at the number that one handler finishes in a window. */
+    private double countByHandlerTime;
+
+    private long finishedMs;
 
     Prefetch(int recordsMax) {
         this.recordsMax = recordsMax;
@@ -19,14 +27,21 @@ final class Prefetch {
     void finished(long tookMs, long nowMs) {
         advance(nowMs);
         countNow += tookMs < WINDOW_MS ? 1 : 0;
+        countByHandlerTime = tookMs < WINDOW_MS
+                ? Math.min(recordsMax, countByHandlerTime * (WINDOW_MS - tookMs) / WINDOW_MS + 1)
+                : 0;
+        finishedMs = nowMs;
     }
 
     int records(long nowMs) {
         advance(nowMs);
-        return Math.min(recordsMax, Math.max(countNow, countBefore));
+        return Math.min(recordsMax, Math.max((int) countByHandlerTime, Math.max(countNow, countBefore)));
     }
 
     private void advance(long nowMs) {
+        if (nowMs - finishedMs > FORGOTTEN_AFTER_MS) {
+            countByHandlerTime = 0;
+        }
         long present = Math.floorDiv(nowMs, WINDOW_MS);
         if (present != window) {
             countBefore = present == window + 1 ? countNow : 0;
