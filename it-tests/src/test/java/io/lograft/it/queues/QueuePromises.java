@@ -84,6 +84,8 @@ final class QueuePromises {
         boolean isDead = dead.contains(turn.job());
         require(turn.verdict() != Verdict.ACCEPT || !isDead, Breach.NOT_FINAL, "a dead letter after", turn);
         require(turn.verdict() != Verdict.REJECT || isDead, Breach.LOST, "no dead letter after", turn);
+        // The load itself ends the pauses of the stuck key, as an operator would.
+        boolean mustPause = turn.verdict() == Verdict.RETRY && !turn.job().key().equals(JobBoard.STUCK_KEY);
         for (Turn other : turns) {
             if (turn.verdict().isFinal() && !other.equals(turn)) {
                 boolean isAgain = other.isConfirmed()
@@ -91,7 +93,7 @@ final class QueuePromises {
                         : other.begunAtMs() > turn.confirmedAtMs() + UNDER_WAY_MS_MAX;
                 require(!isAgain, Breach.NOT_FINAL, "delivered again:", turn, other);
             }
-            if (turn.verdict() == Verdict.RETRY && other.isConfirmed() && other.attempt() > turn.attempt()) {
+            if (mustPause && other.isConfirmed() && other.attempt() > turn.attempt()) {
                 long pauseMs = other.begunAtMs() - turn.endedAtMs();
                 require(pauseMs < 0 || pauseMs >= backoffMs, Breach.EARLY, "too short a pause:", turn, other);
             }
