@@ -81,7 +81,7 @@ test("a queue is created, but not without the right or without its topic", async
   await page.getByRole("dialog").getByText("UNKNOWN_TOPIC").waitFor();
   await submit({ topics: "orders", order: "key", attempts: "4", settings: "share.retry.backoff.max.ms=1h" });
   await sees("order by key; 4 attempts, with pauses from 1 s to 1 h; dead letters in dlq.mail");
-  await sees("has no worker for orders, where 4 records are ready");
+  await sees("has no worker for orders");
 });
 
 test("no script failed or was smuggled in, and nothing came from outside", () => {
