@@ -3,6 +3,7 @@ package io.lograft.broker.log;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.model.FlushMode;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
@@ -24,6 +25,7 @@ final class LogContents {
     private LogView.Sealed sealed;
     private ProducerStates producers;
     private EpochHistory epochs;
+    private RemoteSpan remote = RemoteSpan.NONE;
     private FlushMode flushMode;
     private long truncations;
     private volatile LogView view;
@@ -156,7 +158,15 @@ final class LogContents {
                 active().view(),
                 tail.view(),
                 epochs,
-                flushMode);
+                flushMode,
+                remote);
+    }
+
+    void publishRemote(RemoteSpan committed) {
+        if (!committed.equals(remote)) {
+            remote = committed;
+            publish();
+        }
     }
 
     void publishFlushMode(FlushMode mode) {

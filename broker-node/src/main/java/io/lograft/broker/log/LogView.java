@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
+import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
  * @param truncations count that changes with every truncation, before the files do: bytes read under another one are
  *     not to be used
  * @param sealed all segments but the last
+ * @param remote what precedes the log in remote storage
  */
 record LogView(
         long truncations,
@@ -23,7 +25,8 @@ record LogView(
         Segment.View active,
         Tail.View tail,
         EpochHistory epochs,
-        FlushMode flushMode) {
+        FlushMode flushMode,
+        RemoteSpan remote) {
 
     /** The segments that are not written to any more, ascending, their size, and if any has aborts. */
     record Sealed(List<Segment.View> views, long sizeBytes, boolean hasAborts) {
@@ -56,7 +59,8 @@ record LogView(
                 segment(keptSegment),
                 Tail.View.EMPTY,
                 epochs.truncatedTo(endOffset),
-                flushMode);
+                flushMode,
+                remote);
     }
 
     int segmentCount() {

@@ -41,7 +41,6 @@ public final class PartitionLog {
     private final LogAppender appender;
     private final LogTruncation truncation;
     private final LogUpkeep upkeep;
-    private volatile RemoteSpan remote = RemoteSpan.NONE;
 
     PartitionLog(TopicPartition name, PartitionFiles files, LogConfig config, LogRecovery.Opened opened)
             throws IOException {
@@ -212,18 +211,18 @@ public final class PartitionLog {
 
     /** Tells the log what precedes it in remote storage. */
     public void remoteChanged(RemoteSpan committed) {
-        remote = committed;
+        contents.publishRemote(committed);
     }
 
     /** Any thread. Read it after {@link #logStartOffset}, which passes only what was committed before. */
     public RemoteSpan remote() {
-        return remote;
+        return contents.view().remote();
     }
 
     /** Any thread. Where the partition starts for clients: below the log start if older records are in remote storage. */
     public long firstOffset() {
-        long localStart = logStartOffset();
-        return remote.firstOffset(localStart);
+        LogView view = contents.view();
+        return view.remote().firstOffset(view.logStartOffset());
     }
 
     /** Any thread. The first offset on this broker's disk. */
@@ -254,8 +253,8 @@ public final class PartitionLog {
     /** Any thread. Epoch of the record at this offset, also in remote storage; -1 if there is none, or it is not known. */
     public int epochAt(long offset) {
         LogView view = contents.view();
-        if (offset < view.logStartOffset() && remote.hasRecords()) {
-            return remote.epochAt(offset);
+        if (offset < view.logStartOffset() && view.remote().hasRecords()) {
+            return view.remote().epochAt(offset);
         }
         return offset < view.logEndOffset() ? view.epochs().epochAt(offset) : -1;
     }

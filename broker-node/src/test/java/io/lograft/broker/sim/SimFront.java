@@ -192,6 +192,11 @@ final class SimFront {
     /** The local logs, with the mistakes that can be planted in a read. */
     private record MistakenSource(Mutation mutation) implements ReadSource {
         @Override
+        public ReadSource local() {
+            return this;
+        }
+
+        @Override
         public LogRead read(
                 PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
                 throws IOException {

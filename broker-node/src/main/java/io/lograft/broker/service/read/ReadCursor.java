@@ -167,7 +167,7 @@ public final class ReadCursor implements AutoCloseable {
 
     private LogRead readSegment(long from, ReadLimit size, ReadBuffers.Loan memory) throws IOException {
         // A follower sends its readers to the leader for what it does not have itself.
-        ReadSource origin = isAtFollower ? ReadSource.LOCAL : source;
+        ReadSource origin = isAtFollower ? source.local() : source;
         Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
         if (preparation.isEmpty()) {
             return isolation == Isolation.COMMITTED

@@ -51,6 +51,11 @@ public interface ReadSource {
             IntFunction<ByteBuffer> memory)
             throws IOException;
 
+    /** The part of this source that is on the broker's own disk. */
+    default ReadSource local() {
+        return LOCAL;
+    }
+
     /**
      * Empty if the offset can be read now. Otherwise the future completes, on any thread, when it can be read. The work
      * must continue if the reader leaves, as a client whose request has run out of time asks again.
