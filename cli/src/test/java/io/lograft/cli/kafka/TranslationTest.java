@@ -289,13 +289,13 @@ class TranslationTest {
                 .matcher(Files.readString(Path.of("../docs/reference/kafka-compatibility.md")));
         int count = 0;
         while (command.find()) {
-            assertThat(KafkaTools.translate(command.group(1), words(command.group(2)), SURROUNDINGS)
-                            .steps())
-                    .as(command.group())
-                    .isNotEmpty();
+            Translation translation = KafkaTools.translate(command.group(1), words(command.group(2)), SURROUNDINGS);
+            assertThat(translation.steps().isEmpty() && translation.work().equals(Translation.Work.NONE))
+                    .as("%s does nothing", command.group())
+                    .isFalse();
             count++;
         }
-        assertThat(count).isGreaterThanOrEqualTo(3);
+        assertThat(count).isEqualTo(8);
     }
 
     @Test
