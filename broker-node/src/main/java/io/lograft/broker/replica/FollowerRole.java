@@ -258,6 +258,12 @@ final class FollowerRole {
         boolean startsOver = event.startOver() || followsAsEmpty;
         boolean expendable = isUncleanSince() || (startsOver && isOutsideBothSets());
         if (target < highWatermark.offset() && !expendable) {
+            if (log.logEndOffset() < Math.min(event.tombstonesGoneBelow(), event.highWatermark())) {
+                // The leader has committed and compacted without this replica, so it has left the ISR. Its metadata
+                // do not say so yet, and it deletes nothing until they do.
+                askAgain(nowMs, effects);
+                return Optional.empty();
+            }
             return Optional.of("leader " + leader + " of epoch " + configuration.leaderEpoch() + " asks to "
                     + (startsOver ? "start over at " : "truncate to ") + target
                     + ", below the high watermark " + highWatermark.offset());

@@ -100,6 +100,31 @@ final class TombstonesGoneTest {
     }
 
     @Test
+    void aFollowerThatHasNotHeardOfLeavingTheIsrWaitsBeforeItStartsOver() {
+        ReplicaFixture f = inSyncAndAskedToStartOver(15, 12);
+
+        assertThat(f.seen(ReplicaEffect.FailReplica.class)).isEmpty();
+        assertThat(f.seen(ReplicaEffect.StartOverAt.class)).isEmpty();
+        assertThat(f.seen(ReplicaEffect.SendUnfollow.class)).hasSize(1);
+    }
+
+    @Test
+    void aMemberOfTheIsrThatLacksNothingStopsRatherThanStartOver() {
+        ReplicaFixture f = inSyncAndAskedToStartOver(10, 8);
+
+        assertThat(f.seen(ReplicaEffect.FailReplica.class)).hasSize(1);
+        assertThat(f.seen(ReplicaEffect.StartOverAt.class)).isEmpty();
+    }
+
+    private static ReplicaFixture inSyncAndAskedToStartOver(long highWatermark, long tombstonesGoneBelow) {
+        ReplicaFixture f = new ReplicaFixture(log(0), 6);
+        f.metadata(f.configuration(2, 2, 2, 1, 2, 3));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.IN_SYNC, STREAM));
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 0, true, highWatermark, null, tombstonesGoneBelow));
+        return f;
+    }
+
+    @Test
     void aFollowerThatStartedOverRemembersWhatItsLogLacks() {
         ReplicaFixture f = new ReplicaFixture(log(0), 6);
         f.metadata(f.configuration(2, 2, 2, Set.of(2, 3), Set.of()));
