@@ -20,6 +20,7 @@
     <module>client/testcontainers</module>
     <module>broker-node</module>
     <module>cli</module>
+    <module>it-tests/s3proxy</module>
     <module>it-tests</module>
     <module>it-tests/kafka-suite</module>
   </modules>
@@ -72,6 +73,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
     <!-- Coverage-guided fuzzing; in the profile "fuzz" of the broker only. -->
     <jazzer.version>0.30.0</jazzer.version>
     <kafka.version>4.3.1</kafka.version>
@@ -85,7 +87,7 @@
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- JUnit tags that a plain build leaves out, as they need more than a JDK. bin/test runs what it can in its long run. -->
-    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes</tests.excluded>
+    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes,seaweedfs</tests.excluded>
     <!-- Which unit tests and which tests with real processes run, as expressions of JUnit tags. bin/test sets them. -->
     <unit.tags>any()|none()</unit.tags>
     <process.tags>any()|none()</process.tags>

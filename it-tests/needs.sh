@@ -59,6 +59,15 @@ install_kubernetes() {
 
 has_kubernetes() { type -P helm etcd kube-apiserver kube-controller-manager > /dev/null; }
 
+# A store with S3's interface that people run in production, for the long tests of remote storage.
+install_seaweedfs() {
+  PATH=$PWD/target/seaweedfs/bin:$PATH
+  if ! type -P weed > /dev/null && type -P micromamba > /dev/null; then
+    echo "Installing SeaweedFS …"
+    micromamba create -y -q -p "$PWD/target/seaweedfs" -c conda-forge seaweedfs > /dev/null
+  fi
+}
+
 # Node runs the clients in another language, and its npm brings the linters of the .proto files and of the console.
 need_node() {
   if ! type -P npm > /dev/null || ! type -P node > /dev/null; then
@@ -97,6 +106,10 @@ tags_to_leave_out() {
   if ! has_kubernetes; then
     echo "Left out: the tests of the Helm chart. They need helm, etcd, kube-apiserver and kube-controller-manager, or micromamba." >&2
     tags+=,kubernetes
+  fi
+  if ! type -P weed > /dev/null; then
+    echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
+    tags+=,seaweedfs
   fi
   echo "$tags"
 }

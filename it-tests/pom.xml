@@ -22,6 +22,11 @@
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><scope>test</scope></dependency>
+    <!-- Has Maven copy S3Proxy to target/s3proxy before the tests run, and puts nothing on their class path. -->
+    <dependency>
+      <groupId>io.lograft</groupId><artifactId>lograft-s3proxy</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 
   <build>

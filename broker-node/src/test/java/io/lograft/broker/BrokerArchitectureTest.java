@@ -3,6 +3,7 @@ package io.lograft.broker;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.lograft.broker.ImportRules.AWS_SDK;
 import static io.lograft.broker.ImportRules.GRPC;
 import static io.lograft.broker.ImportRules.LOCK_NOTES;
 import static io.lograft.broker.ImportRules.LOGGER;
@@ -14,6 +15,7 @@ import static io.lograft.broker.ImportRules.ROOT;
 import static io.lograft.broker.ImportRules.WIRE;
 import static io.lograft.broker.ImportRules.mayUseOnly;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -138,6 +140,32 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule OBJECT_STORES = mayUseOnly("remote.store");
+
+    @ArchTest
+    static final ArchRule S3 = mayUseOnly(
+            "remote.s3", ROOT + "remote.store", AWS_SDK, "com.google.gson", "javax.net.ssl", "javax.xml.stream");
+
+    @ArchTest
+    static final ArchRule ONLY_ONE_PACKAGE_KNOWS_THE_AWS_SDK = noClasses()
+            .that()
+            .resideOutsideOfPackage(ROOT + "remote.s3")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(AWS_SDK);
+
+    /** The SDK's searches end at the cloud's metadata address. A client that {@code create()} returns uses them. */
+    @ArchTest
+    static final ArchRule NOTHING_SEARCHES_FOR_CREDENTIALS_OR_A_REGION = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("software\\.amazon\\..*(DefaultCredentialsProvider|ProviderChain|RegionProvider).*")
+            .orShould()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "builds a client of the AWS SDK outside of AwsClients",
+                    call -> call.getTargetOwner().getName().matches("software\\.amazon\\..*Client")
+                            && call.getName().matches("create|builder")
+                            && (call.getName().equals("create")
+                                    || !call.getOriginOwner().getSimpleName().equals("AwsClients"))));
 
     @ArchTest
     static final ArchRule REMOTE_FORMATS =
@@ -533,6 +561,8 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule CONFIGURATION = mayUseOnly(
             "app.config",
+            ROOT + "remote.store",
+            ROOT + "report",
             ROOT + "app.schema",
             ROOT + "schema",
             ROOT + "kafka.security",
@@ -623,7 +653,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_STORE_AND_THE_WIRING_TOUCH_FILES = noClasses()
             .that()
-            .resideOutsideOfPackages(ROOT + "log.io", ROOT + "remote.store", ROOT + "app..")
+            .resideOutsideOfPackages(ROOT + "log.io", ROOT + "remote.store", ROOT + "remote.s3", ROOT + "app..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.nio.file..");

@@ -15,6 +15,7 @@ final class ImportRules {
     static final String MESSAGES = "io.lograft.proto.v1";
     static final String GRPC = "io.grpc..";
     static final String PROTOBUF = "com.google.protobuf";
+    static final String AWS_SDK = "software.amazon.awssdk..";
     static final String LOGGER = "org.slf4j";
     static final String LOCK_NOTES = "com.google.errorprone.annotations.concurrent";
 

@@ -25,6 +25,11 @@ public final class Secrets {
 
     private static final Pattern SECRET_SETTING = Pattern.compile("(?i)" + NAME + "$");
 
+    /** The values of {@code remote.storage.credentials}, which say where the secrets are. */
+    private static final String SOURCE = "(?:file:|(?:environment|web-identity|container|instance)\\b)";
+
+    private static final Pattern NAMES_A_SOURCE = Pattern.compile("remote\\.storage\\.credentials=" + SOURCE);
+
     /** In each of them the first group stays, and the rest is hidden. */
     private static final List<Pattern> FORMS = Stream.of(
                     "(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----).*?(?:-----END [A-Z ]{0,20}PRIVATE KEY-----|\\z)",
@@ -33,7 +38,11 @@ public final class Secrets {
                     "(://[^\\s?\"]{1,1000}\\?)[^\\s\",]+",
                     "(?i)(" + NAME + "(?: ?= ?|\": ?)\\\\?\")[^\"\\\\\\n]*",
                     "(?i)(" + NAME + " ?= ?')[^'\\n]*",
-                    "(?i)(" + NAME + "=)[^\\s\"'\\\\,;]+",
+                    "(?i)(" + NAME + "=)(?!(?<=storage[._]credentials=)" + SOURCE + ")[^\\s\"'\\\\,;]+",
+                    "(?i)(aws_(?:secret_access_key|access_key_id|session_token) += *)\\S+",
+                    "(?i)((?:x-amz-security-token|x-aws-ec2-metadata-token)\"?: ?\\[?)[\\w+/.=~-]+",
+                    "(?i)(\\bSignature=)\\p{XDigit}{16,}",
+                    "(<(?:\\w{0,20}AccessKey(?:Id)?|SessionToken|Token-\\d)>)[^<]+",
                     "(\\b(?:Bearer|Basic) )[\\w+/.=~-]{8,}",
                     "()\\beyJ[\\w-]{8,}+\\.[\\w-]++\\.[\\w-]*")
             .map(Pattern::compile)
@@ -45,20 +54,21 @@ public final class Secrets {
     /** Also knows the values of the secret ones among these settings. */
     public Secrets(Map<String, String> settings) {
         values = settings.entrySet().stream()
-                .filter(setting -> isSecret(setting.getKey()))
+                .filter(setting -> isSecret(setting.getKey(), setting.getValue()))
                 .map(Map.Entry::getValue)
                 .filter(value -> value.length() >= VALUE_LENGTH_MIN)
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
     }
 
-    private static boolean isSecret(String setting) {
-        return SECRET_SETTING.matcher(setting).find();
+    private static boolean isSecret(String setting, String value) {
+        return SECRET_SETTING.matcher(setting).find()
+                && !NAMES_A_SOURCE.matcher(setting + "=" + value).lookingAt();
     }
 
     /** The value of a setting as it may be shown. */
     public String ofSetting(String name, String value) {
-        return isSecret(name) && !value.isEmpty() ? HIDDEN : hide(value);
+        return isSecret(name, value) && !value.isEmpty() ? HIDDEN : hide(value);
     }
 
     public String hide(String text) {

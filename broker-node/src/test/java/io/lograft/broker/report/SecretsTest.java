@@ -13,6 +13,13 @@ final class SecretsTest {
             strings = {
                 "settings: a=1, ssl.key.password=hunter22, b=2",
                 "AWS_SECRET_ACCESS_KEY=hunter22",
+                "aws_secret_access_key = hunter22",
+                "http-outgoing-0 >> X-Amz-Security-Token: IQo/hunter22==",
+                "headers={x-amz-security-token:hunter22}",
+                "x-aws-ec2-metadata-token: hunter22",
+                "Authorization: AWS4-HMAC-SHA256 Credential=hunter22/20260101/us-east-1/s3/aws4_request",
+                "<SecretAccessKey>hunter22</SecretAccessKey><SessionToken>hunter22</SessionToken>",
+                "remote.storage.credentials=id:hunter22",
                 "basic.auth.user.info=bob:hunter22",
                 "sasl.jaas.config=ScramLoginModule required username=bob pw=hunter22;",
                 "required username=\"bob\" password=\"two hunter22\";",
@@ -36,6 +43,16 @@ final class SecretsTest {
         assertThat(secrets.hide("/data: 'one, two' was refused")).isEqualTo("/data: '[hidden]' was refused");
         assertThat(secrets.ofSetting("ssl.key.password", "x")).isEqualTo(Secrets.HIDDEN);
         assertThat(secrets.ofSetting("ssl.key.password", "")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"environment", "instance", "file:/etc/lograft/s3"})
+    void theSourceOfCredentialsIsNoSecret(String source) {
+        Secrets secrets = new Secrets(Map.of("remote.storage.credentials", source));
+        String text = "no credentials from remote.storage.credentials=" + source;
+
+        assertThat(secrets.ofSetting("remote.storage.credentials", source)).isEqualTo(source);
+        assertThat(secrets.hide(text)).isEqualTo(text);
     }
 
     @Test

@@ -394,9 +394,37 @@ public final class SettingTable {
     // ---- Remote storage
 
     public static final Setting<String> REMOTE_URL = broker(
-                    REMOTE, "remote.storage.url", matching("file:///.+", "file:///DIR (S3 is not supported yet)"))
+                    REMOTE,
+                    "remote.storage.url",
+                    matching(
+                            "file:///.+|s3://[A-Za-z0-9][\\w.-]*(/(?!(.*/)?\\.\\.?(/|$))[^?#\\p{Cntrl}]*)?",
+                            "s3://BUCKET/PREFIX or file:///DIR"))
             .described("Where topics with remote.storage.enable=true keep their records. Give all brokers the same"
                     + " value. A directory must be one that all brokers share.");
+
+    public static final Setting<String> REMOTE_ENDPOINT = broker(
+                    REMOTE,
+                    "remote.storage.endpoint",
+                    matching(
+                            "https?://(([A-Za-z0-9-]+\\.)*[A-Za-z0-9-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w./-]*)?",
+                            "https://HOST[:PORT] or http://HOST[:PORT], with no underscore in HOST"))
+            .described("The address of a store other than Amazon S3. The bucket's name is sent in the path.");
+
+    public static final Setting<String> REMOTE_REGION = broker(
+                    REMOTE,
+                    "remote.storage.region",
+                    matching("[A-Za-z0-9][A-Za-z0-9-]{0,62}", "a name such as eu-west-1"))
+            .described(
+                    "The bucket's region. Amazon S3 needs it. With remote.storage.endpoint, the default is us-east-1.");
+
+    public static final Setting<String> REMOTE_CREDENTIALS = broker(
+                    REMOTE,
+                    "remote.storage.credentials",
+                    matching(
+                            "file:\\P{Cntrl}+|environment|web-identity|container|instance",
+                            "file:PATH, environment, web-identity, container or instance"))
+            .described("Where the keys for an s3:// URL come from. No other source is tried. Changes to a file take"
+                    + " effect at once.");
 
     public static final Setting<Long> REMOTE_CACHE_BYTES = broker(
                     REMOTE, "remote.storage.cache.bytes", longsFrom(1 << 20))

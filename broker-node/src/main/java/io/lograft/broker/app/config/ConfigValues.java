@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.report.Secrets;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.SettingValue;
 import java.time.Duration;
@@ -58,9 +59,13 @@ final class ConfigValues {
     /** The refusal of a value, with the reason in brackets and the allowed values. */
     static ConfigException refusal(Setting<?> key, SettingValue setting, String detail, String allowed) {
         String fault = "is not allowed" + detail + "; allowed: " + allowed;
+        // A value may be refused just because it holds a key, as in s3://KEY:SECRET@BUCKET.
+        String shown = key.key().startsWith("remote.storage.")
+                ? Secrets.BY_FORM.ofSetting(key.key(), setting.text().replaceFirst("://.*@", "://user@"))
+                : setting.text();
         return new ConfigException(List.of(new ConfigException.Fault(
                 key.key(),
-                key.key() + "=" + setting.text() + " from " + setting.origin() + " " + fault,
-                "\"" + setting.text() + "\" " + fault)));
+                key.key() + "=" + shown + " from " + setting.origin() + " " + fault,
+                "\"" + shown + "\" " + fault)));
     }
 }

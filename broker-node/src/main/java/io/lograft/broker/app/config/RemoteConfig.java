@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.remote.store.S3Access;
 import io.lograft.metadata.setting.SettingTable;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,11 +13,21 @@ import java.util.Optional;
  * @param deleteDelay how long the objects of a deleted topic are kept
  */
 public record RemoteConfig(
-        Optional<String> url, Optional<Long> cacheBytes, long uploadBytesPerSecond, Duration deleteDelay) {
+        Optional<String> url, S3Access s3, Optional<Long> cacheBytes, long uploadBytesPerSecond, Duration deleteDelay) {
 
     static RemoteConfig read(ConfigValues values) throws ConfigException {
+        Optional<String> url = values.optional(SettingTable.REMOTE_URL);
+        S3Access s3 = new S3Access(
+                values.optional(SettingTable.REMOTE_ENDPOINT),
+                values.optional(SettingTable.REMOTE_REGION),
+                values.optional(SettingTable.REMOTE_CREDENTIALS));
+        Optional<String> fault = url.flatMap(s3::faultWith);
+        if (fault.isPresent()) {
+            throw new ConfigException(fault.get());
+        }
         return new RemoteConfig(
-                values.optional(SettingTable.REMOTE_URL),
+                url,
+                s3,
                 values.optional(SettingTable.REMOTE_CACHE_BYTES),
                 values.optional(SettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(SettingTable.REMOTE_DELETE_DELAY));

@@ -46,8 +46,9 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
             java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler"),
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerHandler"));
 
-    /** Libraries that tell more than an operator wants to know. */
-    private static final List<String> QUIET = List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb");
+    /** Libraries that tell more than an operator wants to know. Those for S3 would print tokens and records. */
+    private static final List<String> QUIET =
+            List.of("org.apache.ratis", "io.netty", "io.grpc", "org.rocksdb", "org.apache.hc", "software.amazon");
 
     /**
      * These loggers warn at each start, absent voter and change of controller; the broker's own lines report those

@@ -1,11 +1,14 @@
 package io.lograft.broker.app.remote;
 
 import io.lograft.broker.app.config.RemoteConfig;
+import io.lograft.broker.remote.s3.S3Store;
 import io.lograft.broker.remote.store.AbsentStore;
 import io.lograft.broker.remote.store.DirectoryStore;
 import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.S3Access;
 import io.lograft.model.BrokerId;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Opens the store that {@code remote.storage.url} names. Sends no request, so a broker starts while its store is down. */
 public final class ObjectStores {
@@ -17,6 +20,17 @@ public final class ObjectStores {
         if (config.url().isEmpty()) {
             return new AbsentStore("broker " + self + " has no remote.storage.url");
         }
-        return new DirectoryStore(Path.of(config.url().get().substring(DIRECTORY.length())));
+        return open(config.url().get(), config.s3());
+    }
+
+    /** The store at any URL, which the caller closes. If the URL or the access is wrong, each call says so. */
+    public static ObjectStore open(String url, S3Access access) {
+        Optional<String> fault = access.faultWith(url);
+        if (fault.isPresent()) {
+            return new AbsentStore(fault.get());
+        }
+        return url.startsWith(S3Access.SCHEME)
+                ? S3Store.open(url, access)
+                : new DirectoryStore(Path.of(url.substring(DIRECTORY.length())));
     }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigLoaderTest {
     private static final Path SHIPPED_FILE = Path.of("../config/broker.properties");
@@ -165,12 +166,39 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void remoteStorageMustBeADirectory() throws Exception {
+    void remoteStorageIsADirectoryOrABucket() throws Exception {
         assertThat(load("remote.storage.url=file:///mnt/history").remote().url())
                 .contains("file:///mnt/history");
         assertThatThrownBy(() -> load("remote.storage.url=s3://history/orders"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("S3 is not supported");
+                .hasMessageContaining("needs remote.storage.credentials: file:PATH, environment");
+        assertThatThrownBy(() -> load("remote.storage.url=s3://history", "remote.storage.credentials=environment"))
+                .hasMessageContaining("needs remote.storage.region for Amazon S3, or remote.storage.endpoint");
+        assertThat(load(
+                                "remote.storage.url=s3://history",
+                                "remote.storage.credentials=environment",
+                                "remote.storage.region=eu-west-1")
+                        .remote()
+                        .s3()
+                        .region())
+                .contains("eu-west-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "remote.storage.url=s3://id:hunter22/x@history",
+                "remote.storage.url=s3://history/a/../b",
+                "remote.storage.url=s3://history?secret=hunter22",
+                "remote.storage.endpoint=https://id:hunter22@store",
+                "remote.storage.endpoint=store:9000",
+                "remote.storage.credentials=id:hunter22"
+            })
+    void aWrongSettingOfRemoteStorageIsRefusedWithoutItsSecret(String setting) {
+        assertThatThrownBy(() -> load(setting))
+                .hasMessageContaining(setting.substring(0, setting.indexOf('=')))
+                .hasMessageContaining("allowed: ")
+                .hasMessageNotContaining("hunter22");
     }
 
     @Test

@@ -3,8 +3,11 @@ package io.lograft.broker.remote.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +48,21 @@ public abstract class ObjectStoreContract {
                 .containsExactly(new ObjectStore.Listed("t/1/a", 2), new ObjectStore.Listed("t/1/b", 2));
         assertThat(store().list("", "t/1/a")).map(ObjectStore.Listed::key).containsExactly("t/1/b", "t/10/a", "u/1/a");
         assertThat(store().list("v/", "")).isEmpty();
+    }
+
+    @Test
+    public void writesALargeObjectFromBuffersThatStayAsTheyAre() throws StoreException {
+        byte[] bytes = new byte[3 << 20];
+        new Random(1).nextBytes(bytes);
+        List<ByteBuffer> parts = List.of(
+                ByteBuffer.wrap(bytes, 0, 100).asReadOnlyBuffer(), ByteBuffer.wrap(bytes, 100, bytes.length - 100));
+
+        store().put("large", parts);
+
+        assertThat(parts).map(ByteBuffer::position).containsExactly(0, 100);
+        assertThat(store().get("large")).isEqualTo(bytes);
+        assertThat(store().get("large", 1 << 20, Integer.MAX_VALUE))
+                .isEqualTo(Arrays.copyOfRange(bytes, 1 << 20, bytes.length));
     }
 
     @Test

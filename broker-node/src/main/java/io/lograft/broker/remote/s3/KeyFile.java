@@ -1,0 +1,82 @@
+package io.lograft.broker.remote.s3;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.core.exception.SdkClientException;
+
+/**
+ * Credentials in a file, or in a directory with a file for each value, as Kubernetes mounts a secret. They are read for
+ * each request, which costs little beside the request, so new keys count at once. No message quotes the content.
+ */
+record KeyFile(Path path) implements AwsCredentialsProvider {
+    private static final int BYTES_MAX = 64 << 10;
+    private static final Pattern FITS_A_HEADER = Pattern.compile("[!-~]*");
+
+    @Override
+    public AwsCredentials resolveCredentials() {
+        Map<KeyText.Part, String> parts;
+        try {
+            parts = Files.isDirectory(path) ? fromDirectory() : KeyText.parse(read(path));
+        } catch (IOException failed) {
+            throw unreadable(path, failed);
+        }
+        if (!parts.containsKey(KeyText.Part.ID) || !parts.containsKey(KeyText.Part.SECRET)) {
+            throw SdkClientException.create("it must have aws_access_key_id and aws_secret_access_key");
+        }
+        return credentials(
+                parts.get(KeyText.Part.ID),
+                parts.get(KeyText.Part.SECRET),
+                Optional.ofNullable(parts.get(KeyText.Part.TOKEN)));
+    }
+
+    private Map<KeyText.Part, String> fromDirectory() throws IOException {
+        Map<KeyText.Part, String> parts = new HashMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                if (KeyText.Part.named(name).isPresent()) {
+                    KeyText.add(parts, name, read(file));
+                }
+            }
+        }
+        return parts;
+    }
+
+    private static String read(Path file) throws IOException {
+        try (InputStream bytes = Files.newInputStream(file)) {
+            return new String(bytes.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+        }
+    }
+
+    static AwsCredentials credentials(String id, String secret, Optional<String> token) {
+        if (!FITS_A_HEADER.matcher(id + token.orElse("")).matches()) {
+            throw SdkClientException.create("the access key or the session token has a space or a special character");
+        }
+        return token.isPresent()
+                ? AwsSessionCredentials.create(id, secret, token.get())
+                : AwsBasicCredentials.create(id, secret);
+    }
+
+    static SdkClientException unreadable(Path file, IOException failure) {
+        return SdkClientException.create(
+                switch (failure) {
+                    case NoSuchFileException missing -> missing.getFile() + " does not exist";
+                    case AccessDeniedException denied -> "the broker's user may not read " + denied.getFile();
+                    default -> "cannot read " + file + ": " + failure.getMessage();
+                });
+    }
+}

@@ -1,0 +1,116 @@
+package io.lograft.broker.remote.s3;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import javax.xml.stream.XMLStreamException;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+
+/** Says in one line why a call failed, and which setting to look at. */
+final class S3Failures {
+    static final String NOT_S3 = "the answer is not one of S3; check remote.storage.endpoint";
+
+    private static final int QUOTE_LENGTH_MAX = 500;
+    private static final int CAUSES_MAX = 20;
+    private static final int SERVER_ERRORS_FROM = 500;
+
+    private S3Failures() {}
+
+    /** @param permission what the call needs, as a policy names it */
+    static String explain(RuntimeException failure, BucketAddress bucket, String permission, AwsCredentials used) {
+        String reason = failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null
+                ? refused(refusal, bucket, permission)
+                : unanswered(failure, bucket.endpoint().isPresent() ? "endpoint" : "region");
+        return oneLine(without(used, reason));
+    }
+
+    private static String refused(AwsServiceException refusal, BucketAddress bucket, String permission) {
+        AwsErrorDetails details = refusal.awsErrorDetails();
+        Optional<String> region = Optional.ofNullable(details.sdkHttpResponse())
+                .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"));
+        boolean isMisdirected = refusal.statusCode() <= 400;
+        if (isMisdirected && region.isPresent() && !region.get().equals(bucket.region())) {
+            return "the bucket is in " + region.get() + ", but remote.storage.region is " + bucket.region();
+        }
+        String source = "remote.storage.credentials=" + bucket.credentials();
+        String answer = details.errorCode() + ": " + Objects.requireNonNullElse(details.errorMessage(), "no details");
+        return switch (details.errorCode()) {
+            case null ->
+                "HTTP status " + refusal.statusCode()
+                        + (refusal.statusCode() < SERVER_ERRORS_FROM ? ": " + NOT_S3 : "");
+            case "NoSuchBucket" ->
+                "the bucket " + bucket.name() + " does not exist; create it, or fix remote.storage.url";
+            case "InvalidAccessKeyId" -> "the store does not know the access key from " + source;
+            case "SignatureDoesNotMatch" -> "the secret key from " + source + " is wrong";
+            case "ExpiredToken", "InvalidToken" -> "the session token from " + source + " has expired or is wrong";
+            case "AccessDenied" ->
+                "the key from " + source + " needs the permission " + permission + " (" + answer + ")";
+            case "RequestTimeTooSkewed" -> "the clocks of this broker and of the store differ too much";
+            case "AuthorizationHeaderMalformed",
+                    "IllegalLocationConstraintException",
+                    "InvalidRegion",
+                    "PermanentRedirect" ->
+                "check remote.storage.region, which is " + bucket.region() + " (" + answer + ")";
+            default -> "HTTP status " + refusal.statusCode() + ", " + answer;
+        };
+    }
+
+    private static String unanswered(RuntimeException failure, String setting) {
+        String advice = "check remote.storage." + setting;
+        if (has(failure, ApiCallTimeoutException.class) || has(failure, SocketTimeoutException.class)) {
+            return "the store did not answer in time";
+        } else if (has(failure, UnknownHostException.class)) {
+            return "the host is unknown; " + advice;
+        } else if (has(failure, ConnectException.class) || has(failure, NoRouteToHostException.class)) {
+            return "cannot connect; start the store, or " + advice;
+        } else if (has(failure, CertificateException.class)) {
+            return "the store's certificate is not trusted: " + innermost(failure);
+        } else if (has(failure, SSLException.class)) {
+            return "TLS failed: " + innermost(failure) + "; " + advice;
+        }
+        return has(failure, XMLStreamException.class) ? NOT_S3 : innermost(failure);
+    }
+
+    /** Why a source of credentials has none. */
+    static String ofSource(RuntimeException failure, BucketAddress bucket) {
+        String reason = has(failure, IOException.class)
+                ? failure.getMessage() + " (" + innermost(failure) + ")"
+                : failure.getMessage();
+        return oneLine("no credentials from remote.storage.credentials=" + bucket.credentials() + ": " + reason);
+    }
+
+    private static boolean has(Throwable failure, Class<? extends Throwable> kind) {
+        return causes(failure).anyMatch(kind::isInstance);
+    }
+
+    private static String innermost(Throwable failure) {
+        Throwable cause = causes(failure).toList().getLast();
+        return Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
+    }
+
+    /** A store may quote the request in its answer. */
+    private static String without(AwsCredentials used, String text) {
+        String rest = text.replace(used.secretAccessKey(), "[hidden]");
+        return used instanceof AwsSessionCredentials session ? rest.replace(session.sessionToken(), "[hidden]") : rest;
+    }
+
+    private static String oneLine(String text) {
+        String line = text.replaceAll("[\\s\\p{Cc}]+", " ");
+        return line.length() > QUOTE_LENGTH_MAX ? line.substring(0, QUOTE_LENGTH_MAX) + "…" : line;
+    }
+}

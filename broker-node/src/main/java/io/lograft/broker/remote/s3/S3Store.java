@@ -1,0 +1,310 @@
+package io.lograft.broker.remote.s3;
+
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.S3Access;
+import io.lograft.broker.remote.store.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * Keeps objects in a bucket of S3. Each is written by one plain PUT, so no multipart upload can be left over.
+ *
+ * <p>Every call has a limit for its whole duration, which grows with its bytes. A socket's timeout would end neither an
+ * upload that the store does not read, nor a download that trickles.
+ */
+public final class S3Store implements ObjectStore {
+    /** A transfer that is slower counts as stalled. */
+    private static final int BYTES_PER_SECOND_MIN = 256 << 10;
+
+    /** The size that the time limit assumes for an object of unknown size. */
+    private static final int WHOLE_OBJECT_BYTES = 16 << 20;
+
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int NOT_IMPLEMENTED = 501;
+
+    private enum Action {
+        WRITE("write", "s3:PutObject"),
+        READ("read", "s3:GetObject"),
+        LIST("list", "s3:ListBucket"),
+        DELETE("delete", "s3:DeleteObject");
+
+        final String verb;
+        final String permission;
+
+        Action(String verb, String permission) {
+            this.verb = verb;
+            this.permission = permission;
+        }
+    }
+
+    private final BucketAddress bucket;
+    private final SdkHttpClient http;
+    private final Duration callMax;
+    private final CredentialSource source;
+    private final S3Client s3;
+
+    /** Sends no request. The URL and the access must have passed {@link S3Access#faultWith}. */
+    public static ObjectStore open(String url, S3Access access) {
+        return new S3Store(BucketAddress.at(url, access), System.getenv(), AwsClients.http(), AwsClients.CALL_MAX);
+    }
+
+    S3Store(BucketAddress bucket, Map<String, String> environment, SdkHttpClient http, Duration callMax) {
+        this.bucket = bucket;
+        this.http = http;
+        this.callMax = callMax;
+        source = CredentialSource.of(bucket, environment, http);
+        s3 = AwsClients.s3(bucket, http);
+    }
+
+    @Override
+    public void put(String key, List<ByteBuffer> parts) throws StoreException {
+        String name = name(key);
+        long sizeBytes = parts.stream().mapToLong(ByteBuffer::remaining).sum();
+        RequestBody body =
+                RequestBody.fromContentProvider(() -> new PartsStream(parts), sizeBytes, "application/octet-stream");
+        String md5 = md5(parts);
+        String tag = call(
+                Action.WRITE,
+                key,
+                sizeBytes,
+                options -> s3.putObject(
+                                put -> put.bucket(bucket.name())
+                                        .key(name)
+                                        .contentMD5(md5)
+                                        .overrideConfiguration(options),
+                                body)
+                        .eTag());
+        // A web server that answers 200 to everything has stored nothing, and the broker would delete its own copy.
+        if (tag == null) {
+            throw unavailable(Action.WRITE, key, S3Failures.NOT_S3);
+        }
+    }
+
+    private static String md5(List<ByteBuffer> parts) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("MD5");
+            parts.forEach(part -> digest.update(part.duplicate()));
+            return Base64.getEncoder().encodeToString(digest.digest());
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    @Override
+    public byte[] get(String key) throws StoreException {
+        String name = name(key);
+        return call(
+                Action.READ,
+                key,
+                WHOLE_OBJECT_BYTES,
+                options -> s3.getObject(
+                        get -> get.bucket(bucket.name()).key(name).overrideConfiguration(options),
+                        (response, body) -> body.readAllBytes()));
+    }
+
+    @Override
+    public byte[] get(String key, long position, int sizeBytes) throws StoreException {
+        String name = name(key);
+        String range = "bytes=" + position + "-" + (position + sizeBytes - 1);
+        return call(Action.READ, key, sizeBytes, options -> {
+            try {
+                return s3.getObject(
+                        get -> get.bucket(bucket.name()).key(name).range(range).overrideConfiguration(options),
+                        (response, body) -> readRange(response, body, position, sizeBytes));
+            } catch (S3Exception refusal) {
+                if (refusal.statusCode() == RANGE_NOT_SATISFIABLE) {
+                    return new byte[0];
+                }
+                throw refusal;
+            }
+        });
+    }
+
+    private static byte[] readRange(GetObjectResponse response, InputStream body, long position, int sizeBytes)
+            throws IOException {
+        String range = response.contentRange();
+        if (range == null ? position > 0 : !range.startsWith("bytes " + position + "-")) {
+            throw SdkClientException.create("the store ignored the range of bytes that was asked for");
+        }
+        if (response.contentLength() == null) {
+            return body.readNBytes(sizeBytes);
+        }
+        byte[] bytes = new byte[Math.clamp(response.contentLength(), 0, sizeBytes)];
+        if (body.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+            throw SdkClientException.create("the answer ended early");
+        }
+        return bytes;
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String afterKey) throws StoreException {
+        ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
+                .bucket(bucket.name())
+                .prefix(name(prefix))
+                .startAfter(afterKey.isEmpty() ? null : bucket.prefix() + afterKey)
+                .maxKeys(KEYS_MAX);
+        String subject = prefix.isEmpty() ? "the objects" : prefix;
+        // S3 may return an empty page before the end, for example after many deletions.
+        for (String token = ""; ; ) {
+            ListObjectsV2Response page = call(
+                    Action.LIST,
+                    subject,
+                    0,
+                    options -> s3.listObjectsV2(
+                            request.overrideConfiguration(options).build()));
+            if (page.isTruncated() == null) {
+                throw unavailable(Action.LIST, subject, S3Failures.NOT_S3);
+            }
+            List<Listed> found = objectsOf(page);
+            if (!found.isEmpty() || !page.isTruncated()) {
+                return found;
+            }
+            if (page.nextContinuationToken() == null || token.equals(page.nextContinuationToken())) {
+                throw unavailable(Action.LIST, subject, "the store does not say where the listing continues");
+            }
+            token = page.nextContinuationToken();
+            request.continuationToken(token).startAfter(null);
+        }
+    }
+
+    /** Without the empty objects by which consoles and some stores mark folders. */
+    private List<Listed> objectsOf(ListObjectsV2Response page) {
+        return page.contents().stream()
+                .filter(object -> object.key().startsWith(bucket.prefix())
+                        && !object.key().endsWith("/"))
+                .map(object -> new Listed(object.key().substring(bucket.prefix().length()), object.size()))
+                .toList();
+    }
+
+    @Override
+    public void delete(List<String> keys) throws StoreException {
+        List<ObjectIdentifier> objects = new ArrayList<>();
+        for (String key : keys) {
+            objects.add(ObjectIdentifier.builder().key(name(key)).build());
+        }
+        if (keys.isEmpty()) {
+            return;
+        }
+        String subject = keys.size() == 1 ? keys.getFirst() : keys.getFirst() + " and " + (keys.size() - 1) + " more";
+        if (!call(Action.DELETE, subject, 0, options -> deleteTogether(objects, options))) {
+            for (String key : keys) {
+                deleteAlone(key);
+            }
+        }
+    }
+
+    /** False if the store has no such request, as with Google's. */
+    private boolean deleteTogether(List<ObjectIdentifier> objects, AwsRequestOverrideConfiguration options) {
+        List<S3Error> errors;
+        try {
+            errors = s3.deleteObjects(delete -> delete.bucket(bucket.name())
+                            .delete(batch -> batch.objects(objects).quiet(true))
+                            .overrideConfiguration(options))
+                    .errors();
+        } catch (S3Exception refusal) {
+            if (refusal.statusCode() == NOT_IMPLEMENTED
+                    || "NotImplemented".equals(refusal.awsErrorDetails().errorCode())) {
+                return false;
+            }
+            throw refusal;
+        }
+        // The status is 200 even if single objects were not deleted.
+        for (S3Error error : errors) {
+            if (!"NoSuchKey".equals(error.code())) {
+                throw S3Exception.builder()
+                        .statusCode(200)
+                        .awsErrorDetails(AwsErrorDetails.builder()
+                                .errorCode(error.code())
+                                .errorMessage(error.key() + " is left: " + error.message())
+                                .build())
+                        .build();
+            }
+        }
+        return true;
+    }
+
+    private void deleteAlone(String key) throws StoreException {
+        String name = name(key);
+        try {
+            call(
+                    Action.DELETE,
+                    key,
+                    0,
+                    options -> s3.deleteObject(
+                            delete -> delete.bucket(bucket.name()).key(name).overrideConfiguration(options)));
+        } catch (StoreException failed) {
+            if (failed.kind() != StoreException.Kind.MISSING) {
+                throw failed;
+            }
+        }
+    }
+
+    /** Keys come from manifests, which may be damaged or forged, and some stores resolve two dots as a path would. */
+    private String name(String key) throws StoreException {
+        if (("/" + key + "/").contains("/../")) {
+            throw StoreException.damaged(key, "its key leads out of " + bucket);
+        }
+        return bucket.prefix() + key;
+    }
+
+    /** The SDK's exceptions are not kept as causes, because they may quote the request. */
+    private <T> T call(
+            Action action, String subject, long sizeBytes, Function<AwsRequestOverrideConfiguration, T> request)
+            throws StoreException {
+        AwsCredentials credentials;
+        try {
+            credentials = source.provider().resolveCredentials();
+        } catch (RuntimeException failed) {
+            throw unavailable(action, subject, S3Failures.ofSource(failed, bucket));
+        }
+        try {
+            return request.apply(AwsRequestOverrideConfiguration.builder()
+                    .credentialsProvider(StaticCredentialsProvider.create(credentials))
+                    .apiCallTimeout(callMax.plusSeconds(sizeBytes / BYTES_PER_SECOND_MIN))
+                    .build());
+        } catch (RuntimeException failed) { // On a malformed answer the SDK throws others than its own, too.
+            // A missing bucket, or a server that is not S3, has the status 404 as well.
+            if (failed instanceof NoSuchKeyException && action != Action.WRITE && action != Action.LIST) {
+                throw StoreException.missing(subject);
+            }
+            throw unavailable(action, subject, S3Failures.explain(failed, bucket, action.permission, credentials));
+        }
+    }
+
+    private StoreException unavailable(Action action, String subject, String reason) {
+        return new StoreException(
+                StoreException.Kind.UNAVAILABLE,
+                "cannot " + action.verb + " " + subject + " in " + bucket + ": " + reason);
+    }
+
+    @Override
+    public void close() {
+        s3.close();
+        source.close();
+        http.close();
+    }
+}

@@ -1,0 +1,58 @@
+package io.lograft.broker.remote.store;
+
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
+
+/**
+ * How buckets are reached: the values of the settings that accompany an {@code s3://} URL.
+ *
+ * @param endpoint empty for Amazon's S3
+ * @param region may be empty if there is an endpoint
+ * @param credentials where the keys come from, never the keys themselves
+ */
+public record S3Access(Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
+    public static final String SCHEME = "s3://";
+    public static final S3Access NONE = new S3Access(Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
+    public Optional<String> faultWith(String url) {
+        return fault(SettingTable.REMOTE_URL, Optional.of(url))
+                .or(() -> fault(SettingTable.REMOTE_ENDPOINT, endpoint))
+                .or(() ->
+                        endpoint.filter(S3Access::hasNoHost).map(wrong -> "remote.storage.endpoint has no valid host"))
+                .or(() -> fault(SettingTable.REMOTE_REGION, region))
+                .or(() -> fault(SettingTable.REMOTE_CREDENTIALS, credentials))
+                .or(() -> url.startsWith(SCHEME) ? missingFor(url) : Optional.empty());
+    }
+
+    private static Optional<String> fault(Setting<String> setting, Optional<String> value) {
+        try {
+            value.ifPresent(setting::read);
+            return Optional.empty();
+        } catch (IllegalArgumentException refused) {
+            return Optional.of(setting.key() + " must be " + setting.allowed());
+        }
+    }
+
+    private static boolean hasNoHost(String endpoint) {
+        try {
+            return new URI(endpoint).getHost() == null;
+        } catch (URISyntaxException malformed) {
+            return true;
+        }
+    }
+
+    private Optional<String> missingFor(String url) {
+        if (credentials.isEmpty()) {
+            return Optional.of(url + " needs remote.storage.credentials: " + SettingTable.REMOTE_CREDENTIALS.allowed());
+        }
+        if (endpoint.isEmpty() && region.isEmpty()) {
+            return Optional.of(
+                    url + " needs remote.storage.region for Amazon S3, or remote.storage.endpoint for another store");
+        }
+        return Optional.empty();
+    }
+}
