@@ -213,6 +213,21 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
+    static final ArchRule INSPECTION_OF_REMOTE_STORAGE = mayUseOnly(
+            "remote.inspect",
+            ROOT + "concurrent",
+            ROOT + "log.config",
+            ROOT + "log.state",
+            ROOT + "remote.format",
+            ROOT + "remote.runtime",
+            ROOT + "remote.store",
+            ROOT + "service",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            PROTOBUF);
+
+    @ArchTest
     static final ArchRule INVARIANTS = mayUseOnly("invariant");
 
     @ArchTest

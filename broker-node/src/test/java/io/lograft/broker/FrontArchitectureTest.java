@@ -165,6 +165,21 @@ final class FrontArchitectureTest {
             mayUseOnly("api.storage", ROOT + "api", ROOT + "service", METADATA, WIRE, MESSAGES, GRPC);
 
     @ArchTest
+    static final ArchRule SERVICE_OF_REMOTE_STORAGE = mayUseOnly(
+            "api.remote",
+            ROOT + "api.operations",
+            ROOT + "concurrent",
+            ROOT + "remote.inspect",
+            ROOT + "remote.runtime",
+            ROOT + "remote.store",
+            ROOT + "service",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC,
+            PROTOBUF);
+
+    @ArchTest
     static final ArchRule DELETION_OF_RECORDS = mayUseOnly(
             "api.deletion", ROOT + "api", ROOT + "api.admin", ROOT + "service", METADATA, WIRE, MESSAGES, GRPC, LOGGER);
 

@@ -68,7 +68,7 @@ final class ClusterCommand extends NounCommand {
             HealthReport report = HealthReport.ask(cluster.admin());
             ClusterDescription description = report.cluster();
             Optional<QuorumDescription> quorum = report.quorum();
-            List<String> troubles = ClusterHealth.troubles(description, quorum, Map.of());
+            List<String> troubles = report.plainTroubles(Instant.now());
             List<String> notes = new ArrayList<>();
             ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
             if (context.security().isPresent()) {

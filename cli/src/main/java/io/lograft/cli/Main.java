@@ -12,6 +12,7 @@ import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
 import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
+import io.lograft.cli.remote.StorageCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.transaction.TransactionCommand;
@@ -116,6 +117,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);
+        nouns.put("storage", StorageCommand::new);
         nouns.put("partition", PartitionCommand::new);
         nouns.put("cluster", ClusterCommand::new);
         nouns.put("metadata", MetadataQuorumCommand::new);

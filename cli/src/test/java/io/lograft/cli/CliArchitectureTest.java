@@ -43,6 +43,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.mirror",
                     "io.lograft.cli.queue",
                     "io.lograft.cli.reassign",
+                    "io.lograft.cli.remote",
                     "io.lograft.cli.transaction")
             .should()
             .onlyDependOnClassesThat()

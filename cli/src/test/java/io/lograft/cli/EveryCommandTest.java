@@ -211,6 +211,13 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "mirror promote --help", "Usage: lograft mirror promote"),
                 new Row(Cluster.TOPICS, "mirror failover --help", "Usage: lograft mirror failover"),
                 new Row(Cluster.TOPICS, "mirror delete --help", "Usage: lograft mirror delete"),
+                new Row(Cluster.TOPICS, "storage status größe", "0           60          80      100          8000"),
+                new Row(Cluster.TOPICS, "storage check", "file:///plätze        12"),
+                new Row(
+                        Cluster.TOPICS,
+                        "storage verify größe",
+                        "4 intact objects with 8000 bytes of records in 2 partitions\n"
+                                + "note: topic größe has 6 leftover keys with 100 bytes"),
                 new Row(Cluster.TOPICS, "log dump --help", "Usage: lograft log dump"),
                 new Row(Cluster.TOPICS, "kafka import DIR/keins", "no such file: DIR/keins", 1));
     }

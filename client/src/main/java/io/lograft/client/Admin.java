@@ -99,6 +99,11 @@ public final class Admin {
         return new Diagnostics(calls);
     }
 
+    /** The remote storage of tiered topics. */
+    public StorageAdmin storage() {
+        return new StorageAdmin(calls);
+    }
+
     /** Users, rights and quotas. */
     public Access access() {
         return new Access(calls);

@@ -1,6 +1,7 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
 import io.lograft.broker.app.config.ConfigException;
@@ -19,6 +20,7 @@ import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.app.process.Resources;
 import io.lograft.broker.app.remote.RemoteStorage;
+import io.lograft.broker.app.remote.StorageInspection;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
@@ -94,6 +96,7 @@ public final class BrokerNode implements AutoCloseable {
     private final BrokerSession session;
     private final Compactor compactor;
     private final RemoteStorage remote;
+    private final RemoteStorageServiceApi storageService;
     private final ControllerNode controller;
     private final LogServiceApi logService;
     private final Endpoints endpoints;
@@ -196,6 +199,8 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("queue", LOOPS, member.clocks()));
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
+        storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
+                .service(sharedServices.state(), sharedServices.replicas(), fatal);
         mirrors = NodeMirrors.of(serviceParts, sharedServices, fatal);
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
@@ -222,6 +227,7 @@ public final class BrokerNode implements AutoCloseable {
                                 logService,
                                 insight.service(),
                                 mirrors.service(),
+                                storageService,
                                 insight.diagnostics(),
                                 insight.historyService(),
                                 security.service(session::submit))),
@@ -382,6 +388,7 @@ public final class BrokerNode implements AutoCloseable {
         controller.close();
         member.peers().close();
         security.close();
+        storageService.close();
         remote.close();
         systemThreads.close();
         storages.close();

@@ -96,7 +96,7 @@ public final class ClusterHealth {
     }
 
     /** Such as "broker 2" and "brokers 2, 3 and 5". */
-    private static String brokers(List<Integer> ids) {
+    static String brokers(List<Integer> ids) {
         int last = ids.size() - 1;
         return last == 0
                 ? "broker " + ids.get(0)

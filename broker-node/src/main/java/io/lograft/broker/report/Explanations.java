@@ -3,6 +3,7 @@ package io.lograft.broker.report;
 import io.lograft.client.Admin;
 import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
+import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.model.TopicPartition;
@@ -36,11 +37,25 @@ public record Explanations(Admin admin) {
             TopicDescription topic, List<TopicDescription.Partition> partitions) {
         ClusterDescription cluster = admin.describeCluster();
         List<BrokerFencing> fencing = admin.describeFencing();
+        Map<Integer, List<Finding>> ofStorage = ofStorage(topic);
         Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
         for (TopicDescription.Partition partition : partitions) {
             List<Finding> findings = new ArrayList<>(PartitionFindings.of(topic, partition, cluster, fencing));
             findings.addAll(new TransactionInquiry(admin).aboutPartition(topic.name(), partition));
+            findings.addAll(ofStorage.getOrDefault(partition.number(), List.of()));
             byNumber.put(partition.number(), findings);
+        }
+        return byNumber;
+    }
+
+    private Map<Integer, List<Finding>> ofStorage(TopicDescription topic) {
+        Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
+        if (StorageFindings.usesStore(topic)) {
+            StorageStatus status = admin.storage().status(topic.name());
+            status.topics().stream()
+                    .flatMap(stored -> stored.partitions().stream())
+                    .forEach(partition ->
+                            byNumber.put(partition.number(), StorageFindings.ofPartition(status, partition)));
         }
         return byNumber;
     }

@@ -4,9 +4,11 @@ import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
 import io.lograft.client.QuorumDescription;
+import io.lograft.client.StorageStatus;
 import io.lograft.model.Problem;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +20,13 @@ import java.util.function.Supplier;
  *
  * @param quorum empty where neither the leader nor the broker that was asked can tell
  * @param since when each kind of trouble began; brokers of version 0.1.0 do not tell
+ * @param storage of the brokers; empty if the broker that was asked has a version without remote storage
  */
 public record HealthReport(
-        ClusterDescription cluster, Optional<QuorumDescription> quorum, Map<Problem, Instant> since) {
+        ClusterDescription cluster,
+        Optional<QuorumDescription> quorum,
+        Map<Problem, Instant> since,
+        Optional<StorageStatus> storage) {
 
     /** Throws {@link LograftException} where no broker answers. */
     public static HealthReport ask(Admin admin) {
@@ -30,7 +36,8 @@ public record HealthReport(
         return new HealthReport(
                 cluster,
                 quorum,
-                isHealthy ? Map.of() : ifAnswered(admin.operations()::problems).orElse(Map.of()));
+                isHealthy ? Map.of() : ifAnswered(admin.operations()::problems).orElse(Map.of()),
+                ifAnswered(admin.storage()::statusOfBrokers));
     }
 
     /** A cluster in trouble may not answer all; its description says why. */
@@ -50,7 +57,18 @@ public record HealthReport(
         Map<Problem, Duration> ages = new EnumMap<>(Problem.class);
         since.forEach(
                 (problem, time) -> ages.put(problem, now.isAfter(time) ? Duration.between(time, now) : Duration.ZERO));
-        return ClusterHealth.troubles(cluster, quorum, ages);
+        return withStorage(ClusterHealth.troubles(cluster, quorum, ages), now);
+    }
+
+    /** The same without the ages that {@link #since} has. */
+    public List<String> plainTroubles(Instant now) {
+        return withStorage(ClusterHealth.troubles(cluster, quorum, Map.of()), now);
+    }
+
+    private List<String> withStorage(List<String> others, Instant now) {
+        List<String> troubles = new ArrayList<>(others);
+        storage.ifPresent(status -> troubles.addAll(StorageFindings.troubles(status, now)));
+        return troubles;
     }
 
     /** Warnings of coming problems, such as a certificate that expires soon. */

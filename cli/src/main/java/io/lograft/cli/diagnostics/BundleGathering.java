@@ -40,6 +40,7 @@ final class BundleGathering {
             "transaction list",
             "queue list",
             "mirror list",
+            "storage status --partitions",
             "client list",
             "security status");
 

@@ -77,6 +77,7 @@ final class FakeBroker {
                 new FakeDirectoryService().bindService(),
                 new FakeOperationsService().bindService(),
                 new FakeDiagnosticsService(id).bindService(),
+                new FakeStorageService().bindService(),
                 new FakeSecurityService().bindService(),
                 produce.bindService(),
                 fetch.bindService(),

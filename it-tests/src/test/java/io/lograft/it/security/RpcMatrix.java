@@ -112,6 +112,9 @@ abstract class RpcMatrix {
             DescribeMirrors | describe cluster
             CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster
             ReportCopies | brokers
+            DescribeStorage | describe cluster
+            CheckStorage VerifyStorage | alter cluster
+            ProbeStorage | brokers
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
             Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult AskAboutQueue | brokers

@@ -47,6 +47,7 @@ import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.QueuePeerServiceGrpc;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.QuorumServiceGrpc;
+import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
@@ -72,6 +73,7 @@ final class RpcRules {
         transactions();
         administration();
         mirrors();
+        remoteStorage();
         operations();
         betweenBrokers();
     }
@@ -261,6 +263,14 @@ final class RpcRules {
         // It reads the source with the mirror's credentials.
         users(MirrorServiceGrpc.getVerifyMirrorMethod()).onCluster(ALTER);
         brokers(MirrorServiceGrpc.getReportCopiesMethod());
+    }
+
+    private static void remoteStorage() {
+        users(RemoteStorageServiceGrpc.getDescribeStorageMethod()).onCluster(DESCRIBE);
+        // Both send requests to the store with the brokers' credentials, which may cost money.
+        users(RemoteStorageServiceGrpc.getCheckStorageMethod()).onCluster(ALTER);
+        users(RemoteStorageServiceGrpc.getVerifyStorageMethod()).onCluster(ALTER);
+        brokers(RemoteStorageServiceGrpc.getProbeStorageMethod());
     }
 
     private static void operations() {

@@ -225,7 +225,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         return response;
     }
 
-    static <R> void answerLater(StreamObserver<R> client, CompletableFuture<R> later) {
+    public static <R> void answerLater(StreamObserver<R> client, CompletableFuture<R> later) {
         later.whenComplete((response, failure) -> {
             if (failure == null) {
                 answer(client, response);

@@ -24,7 +24,7 @@ public record PeerCalls(Function<BrokerId, Optional<? extends Channel>> channels
     }
 
     /** The same for an answer that takes longer. */
-    <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+    public <Q, R> CompletableFuture<R> ask(BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         Optional<? extends Channel> channel = channels.apply(broker);
         if (channel.isEmpty()) {
             return CompletableFuture.failedFuture(unknown(broker.value()));

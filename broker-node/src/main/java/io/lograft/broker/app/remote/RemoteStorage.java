@@ -12,12 +12,14 @@ import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
-import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.broker.remote.store.WatchedStore;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.metadata.command.BrokerRef;
 import java.security.SecureRandom;
 import java.util.Locale;
+import java.util.concurrent.Executor;
 
 /** A broker's remote storage: its store, its uploads and its reads, with their threads and metrics. */
 public final class RemoteStorage implements AutoCloseable {
@@ -25,16 +27,16 @@ public final class RemoteStorage implements AutoCloseable {
     private static final int DOWNLOAD_THREADS = 32;
     private static final double MS_PER_SECOND = 1000;
 
-    private final ObjectStore store;
+    private final WatchedStore store;
+    private final ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
     private final RemoteLogs logs;
     private final RemoteReads reads;
 
     /** Starts no thread but one loop until a topic uses the store. */
     public RemoteStorage(BrokerConfig config, ClusterMember member, ThreadSource threads, BrokerMetrics metrics) {
-        store = ObjectStores.open(config.brokerId(), config.remote());
+        store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote()), member.clocks()::wallMs);
         long heapBytes = Runtime.getRuntime().maxMemory();
         EventLoop loop = threads.loop("remote", member.clocks());
-        ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
         BrokerSession session = member.session();
         RemoteContext context = new RemoteContext(
                 () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
@@ -56,11 +58,11 @@ public final class RemoteStorage implements AutoCloseable {
                 new ThreadedStoreCalls(store, threads.workers("download", DOWNLOAD_THREADS), counts),
                 config.remote().cacheBytes().orElse(heapBytes / 16),
                 loop);
-        register(metrics, counts);
+        register(metrics);
         logs.start();
     }
 
-    private void register(BrokerMetrics metrics, ThreadedStoreCalls.Counts counts) {
+    private void register(BrokerMetrics metrics) {
         metrics.register(Metric.REMOTE_UPLOAD_LAG, () -> logs.overdueMs() / MS_PER_SECOND);
         metrics.register(Metric.REMOTE_STORED_BYTES, logs::sizeBytes);
         metrics.register(Metric.REMOTE_CACHE_BYTES, reads::cachedBytes);
@@ -73,8 +75,17 @@ public final class RemoteStorage implements AutoCloseable {
         }
     }
 
-    public ObjectStore store() {
+    public WatchedStore store() {
         return store;
+    }
+
+    RemoteLogs logs() {
+        return logs;
+    }
+
+    /** Calls that run on other threads, and count in the same metrics. */
+    StoreCalls callsOn(Executor threads) {
+        return new ThreadedStoreCalls(store, threads, counts);
     }
 
     public RemoteReads reads() {

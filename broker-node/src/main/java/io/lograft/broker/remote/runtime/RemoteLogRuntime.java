@@ -9,6 +9,7 @@ import io.lograft.broker.remote.format.Manifest;
 import io.lograft.broker.remote.format.ManifestCodec;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.broker.remote.store.WatchedStore;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.RemotePart;
 import io.lograft.broker.statemachine.Driver;
@@ -42,6 +43,7 @@ final class RemoteLogRuntime {
 
     private boolean isStopped;
     private long warnAtMs = Long.MIN_VALUE;
+    private Optional<WatchedStore.Incident> lastFailure = Optional.empty();
 
     RemoteLogRuntime(
             UploadingLeader partition,
@@ -68,6 +70,10 @@ final class RemoteLogRuntime {
 
     long overdueMs() {
         return core.overdueMs(context.loop().clock().nowMs());
+    }
+
+    UploadState state() {
+        return new UploadState(overdueMs(), lastFailure);
     }
 
     void look() {
@@ -150,6 +156,8 @@ final class RemoteLogRuntime {
     }
 
     private void warn(StoreException failure) {
+        lastFailure =
+                Optional.of(new WatchedStore.Incident(context.loop().clock().wallMs(), failure.getMessage()));
         long nowMs = context.loop().clock().nowMs();
         if (nowMs >= warnAtMs && partition.isLedIn(context.image().get())) {
             warnAtMs = nowMs + WARN_AGAIN_MS;

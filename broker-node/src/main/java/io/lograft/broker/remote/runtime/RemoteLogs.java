@@ -13,6 +13,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -65,6 +66,17 @@ public final class RemoteLogs {
     /** What the partitions that are led here have in remote storage. */
     public long sizeBytes() {
         return sizeBytes;
+    }
+
+    /** Of the partitions that are led here. */
+    public CompletableFuture<Map<PartitionId, UploadState>> states() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Map<PartitionId, UploadState> states = new TreeMap<>();
+                    led.forEach((id, runtime) -> states.put(id, runtime.state()));
+                    return states;
+                },
+                context.loop());
     }
 
     private void tick() {

@@ -1,0 +1,90 @@
+package io.lograft.broker.api.remote;
+
+import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.remote.inspect.StorageFacts;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.DescribeStorageRequest;
+import io.lograft.proto.v1.DescribeStorageResponse;
+import io.lograft.proto.v1.RemoteStorageServiceGrpc;
+import io.lograft.proto.v1.StoredPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * Joins what the live brokers know of remote storage. Safe for use by several threads.
+ *
+ * @param worker walks over all partitions, which must not hold up a network thread
+ */
+public record StorageDescriptions(
+        ClusterState state, StorageFacts facts, PeerCalls peers, Executor worker, LongSupplier wallMs) {
+    CompletableFuture<DescribeStorageResponse> describe(DescribeStorageRequest request) {
+        return facts.uploads()
+                .states()
+                .thenComposeAsync(
+                        led -> {
+                            ClusterImage image = state.image();
+                            List<StoredPartition> partitions = request.getBrokersOnly()
+                                    ? List.of()
+                                    : facts.partitions(image, request.getTopic(), led);
+                            return request.getOwnStateOnly()
+                                    ? CompletableFuture.completedFuture(own(partitions))
+                                    : gather(image, request, partitions);
+                        },
+                        worker);
+    }
+
+    private DescribeStorageResponse own(List<StoredPartition> partitions) {
+        return DescribeStorageResponse.newBuilder()
+                .addBrokers(facts.broker())
+                .addAllPartitions(
+                        partitions.stream().filter(StoredPartition::hasAtLeader).toList())
+                .build();
+    }
+
+    private CompletableFuture<DescribeStorageResponse> gather(
+            ClusterImage image, DescribeStorageRequest request, List<StoredPartition> partitions) {
+        DescribeStorageResponse.Builder known = DescribeStorageResponse.newBuilder()
+                .setIsUsed(StorageFacts.isUsed(image))
+                .addAllPartitions(partitions);
+        if (!request.getBrokersOnly()) {
+            known.addAllDeletedTopics(facts.deletedTopics(image, request.getTopic(), wallMs.getAsLong()));
+        } else if (!known.getIsUsed() && facts.url().isEmpty()) {
+            // Each health check asks this, and must not wait for other brokers in a cluster without remote storage.
+            return CompletableFuture.completedFuture(known.build());
+        }
+        CompletableFuture<DescribeStorageResponse.Builder> all = CompletableFuture.completedFuture(known);
+        for (BrokerImage broker : image.replicaBrokers()) {
+            if (broker.id().equals(state.self())) {
+                all = all.thenApply(sum -> sum.addBrokers(facts.broker()));
+            } else if (broker.isLive()) {
+                all = all.thenCombine(ask(broker, request), (sum, more) -> sum.mergeFrom(more));
+            }
+        }
+        return all.thenApplyAsync(StorageDescriptions::withEachPartitionOnce, worker);
+    }
+
+    private CompletableFuture<DescribeStorageResponse> ask(BrokerImage broker, DescribeStorageRequest request) {
+        return peers.ask(
+                        broker.id(),
+                        RemoteStorageServiceGrpc.getDescribeStorageMethod(),
+                        request.toBuilder().setOwnStateOnly(true).build())
+                .exceptionally(silent -> DescribeStorageResponse.newBuilder()
+                        .addSilentBrokers(broker.id().value())
+                        .build());
+    }
+
+    /** The leaders' entries follow those from this broker's metadata, and replace them. */
+    private static DescribeStorageResponse withEachPartitionOnce(DescribeStorageResponse.Builder all) {
+        Map<TopicPartition, StoredPartition> byName = new TreeMap<>();
+        all.getPartitionsList()
+                .forEach(stored -> byName.put(new TopicPartition(stored.getTopic(), stored.getPartition()), stored));
+        return all.clearPartitions().addAllPartitions(byName.values()).build();
+    }
+}

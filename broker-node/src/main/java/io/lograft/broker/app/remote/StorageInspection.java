@@ -1,0 +1,47 @@
+package io.lograft.broker.app.remote;
+
+import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.api.remote.RemoteStorageServiceApi;
+import io.lograft.broker.api.remote.StorageDescriptions;
+import io.lograft.broker.app.config.RemoteConfig;
+import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.remote.inspect.BucketVerifier;
+import io.lograft.broker.remote.inspect.StorageFacts;
+import io.lograft.broker.remote.inspect.StoreProbe;
+import io.lograft.broker.remote.inspect.VerifiedMetadata;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.LocalReplicas;
+import java.util.function.Consumer;
+
+/** Wires the service that shows and tests remote storage. Its threads are its own, so it delays no upload or reader. */
+public record StorageInspection(RemoteStorage remote, RemoteConfig config, ClusterMember member, ThreadSource threads) {
+    private static final int PROBE_THREADS = 4;
+    private static final int VERIFICATION_THREADS = 16;
+
+    public RemoteStorageServiceApi service(ClusterState state, LocalReplicas replicas, Consumer<Throwable> fatal) {
+        String url = config.url().orElse("");
+        Clock clock = member.clocks();
+        StorageFacts facts = new StorageFacts(
+                state.self(),
+                url,
+                remote.store(),
+                remote.logs(),
+                replicas,
+                config.deleteDelay().toMillis());
+        return new RemoteStorageServiceApi(
+                new StorageDescriptions(
+                        state,
+                        facts,
+                        new PeerCalls(member.peers()::channelTo),
+                        threads.workers("storage-status", 1),
+                        clock::wallMs),
+                new StoreProbe(state.self(), url, remote.callsOn(threads.workers("probe", PROBE_THREADS)), clock),
+                new BucketVerifier(
+                        remote.callsOn(threads.workers("verify", VERIFICATION_THREADS)),
+                        new VerifiedMetadata(state::image, member.session()::barrier),
+                        clock::nowMs),
+                fatal);
+    }
+}

@@ -1,0 +1,74 @@
+package io.lograft.broker.remote.inspect;
+
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.VerificationCursor;
+import io.lograft.proto.v1.VerifyStorageRequest;
+import io.lograft.proto.v1.VerifyStorageResponse;
+import io.lograft.wire.WireBytes;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Compares the bucket with the metadata: first each partition's objects, and then the list of keys. A call works for a
+ * few seconds, and returns a cursor. The cursor is all the state, so any broker can continue. Blocks; safe for use by
+ * several threads.
+ */
+public record BucketVerifier(StoreCalls store, VerifiedMetadata metadata, LongSupplier nowMs) {
+    /**
+     * Throws only if the store or the controller is unavailable.
+     *
+     * @param topic empty for all
+     */
+    public VerifyStorageResponse verify(Optional<TopicId> topic, VerifyStorageRequest request) throws StoreException {
+        VerificationStep step = new VerificationStep(this, request.getQuick());
+        ClusterImage image = metadata.confirmed();
+        VerificationCursor cursor = request.getCursor();
+        if (!cursor.hasAfterKey()) {
+            cursor = verifyPartitions(step, image, topic, cursor);
+        }
+        if (!cursor.hasAfterKey()) {
+            return step.finish().setCursor(cursor).build();
+        }
+        String prefix =
+                topic.map(id -> RemoteKeys.ofTopic(image.clusterId(), id)).orElse(image.clusterId() + "/");
+        Optional<String> afterKey = new KeySurvey(step).run(prefix, cursor.getAfterKey());
+        VerifyStorageResponse.Builder response = step.finish();
+        afterKey.ifPresent(key -> response.getCursorBuilder().setAfterKey(key));
+        return response.build();
+    }
+
+    private static VerificationCursor verifyPartitions(
+            VerificationStep step, ClusterImage image, Optional<TopicId> topic, VerificationCursor cursor)
+            throws StoreException {
+        PartitionId first = cursor.getTopicId().isEmpty()
+                ? new PartitionId(new TopicId(0, 0), 0)
+                : new PartitionId(WireBytes.topicId(cursor.getTopicId()), cursor.getPartition());
+        for (RemoteLogRecord pointer : topic.map(image.remote()::logs).orElseGet(image.remote()::logs)) {
+            PartitionId id = pointer.id();
+            if (id.compareTo(first) < 0 || VerifiedMetadata.pointer(image, id).isEmpty()) {
+                continue;
+            }
+            VerificationCursor.Builder next = VerificationCursor.newBuilder()
+                    .setTopicId(WireBytes.topicId(id.topic()))
+                    .setPartition(id.partition());
+            if (step.isOver()) {
+                return next.build();
+            }
+            boolean isBegun = id.equals(first) && cursor.getEndOffset() > 0;
+            long end = isBegun ? cursor.getEndOffset() : pointer.extent().endOffset();
+            String name = VerifiedMetadata.name(image, id.topic()).orElseThrow();
+            long reached = new PartitionVerifier(step, name, pointer, isBegun ? cursor.getOffset() : 0, end).run();
+            if (reached < end) {
+                return next.setOffset(reached).setEndOffset(end).build();
+            }
+            step.finishedPartition();
+        }
+        return VerificationCursor.newBuilder().setAfterKey("").build();
+    }
+}

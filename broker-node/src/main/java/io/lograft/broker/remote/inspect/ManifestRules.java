@@ -1,0 +1,62 @@
+package io.lograft.broker.remote.inspect;
+
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import java.util.List;
+
+/** What must hold between a pointer, its manifest and its pages. Each method throws for the first fault. Pure. */
+final class ManifestRules {
+    private ManifestRules() {}
+
+    static void check(RemoteLogRecord pointer, Manifest manifest) throws StoreException {
+        String key = pointer.manifestKey();
+        RemoteExtent extent = pointer.extent();
+        if (!manifest.pointer(key).equals(pointer)) {
+            throw StoreException.damaged(
+                    key, "it describes " + summary(manifest.pointer(key)) + ", but the metadata " + summary(pointer));
+        }
+        List<RemoteObject> entries = manifest.entries();
+        long first =
+                entries.isEmpty() ? extent.startOffset() : entries.getFirst().baseOffset();
+        checkContinuous(key, entries, Math.min(first, extent.startOffset()), extent.endOffset());
+        long sizeBytes = entries.stream().mapToLong(RemoteObject::sizeBytes).sum();
+        if (sizeBytes != extent.sizeBytes()) {
+            throw StoreException.damaged(key, "its entries have " + sizeBytes + " bytes, not " + extent.sizeBytes());
+        }
+    }
+
+    private static String summary(RemoteLogRecord pointer) {
+        RemoteExtent extent = pointer.extent();
+        return "generation " + pointer.generation() + " of " + pointer.id() + ", from offset " + extent.startOffset()
+                + " to " + extent.endOffset();
+    }
+
+    static void checkPage(RemoteObject entry, List<RemoteObject> objects) throws StoreException {
+        checkContinuous(entry.key(), objects, entry.baseOffset(), entry.nextOffset());
+        if (objects.isEmpty() || !RemoteObject.page(entry.key(), objects).equals(entry)) {
+            throw StoreException.damaged(entry.key(), "its objects do not add up to its entry in the manifest");
+        }
+    }
+
+    private static void checkContinuous(String key, List<RemoteObject> entries, long start, long end)
+            throws StoreException {
+        long expected = start;
+        for (RemoteObject entry : entries) {
+            checkMeets(key, expected, entry.baseOffset());
+            expected = entry.nextOffset();
+        }
+        checkMeets(key, expected, end);
+    }
+
+    private static void checkMeets(String key, long end, long next) throws StoreException {
+        if (end < next) {
+            throw StoreException.damaged(key, "it lists no object for the offsets " + end + " to " + (next - 1));
+        }
+        if (end > next) {
+            throw StoreException.damaged(key, "its entries overlap at the offsets " + next + " to " + (end - 1));
+        }
+    }
+}

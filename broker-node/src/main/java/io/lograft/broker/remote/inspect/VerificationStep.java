@@ -1,0 +1,83 @@
+package io.lograft.broker.remote.inspect;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.StorageProblem;
+import io.lograft.proto.v1.UnnamedKeys;
+import io.lograft.proto.v1.VerifyStorageResponse;
+import io.lograft.wire.WireBytes;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** One call of a verification: its limits, and what it has found. For one thread. */
+final class VerificationStep {
+    private static final long DURATION_MS = 5_000;
+    private static final int FINDINGS_MAX = 1_000;
+
+    private final BucketVerifier verifier;
+    private final boolean isQuick;
+    private final long endMs;
+    private final VerifyStorageResponse.Builder response = VerifyStorageResponse.newBuilder();
+    private final Map<TopicId, UnnamedKeys.Builder> unnamed = new TreeMap<>();
+    private boolean hasAdvanced;
+
+    VerificationStep(BucketVerifier verifier, boolean isQuick) {
+        this.verifier = verifier;
+        this.isQuick = isQuick;
+        this.endMs = verifier.nowMs().getAsLong() + DURATION_MS;
+    }
+
+    StoreCalls store() {
+        return verifier.store();
+    }
+
+    VerifiedMetadata metadata() {
+        return verifier.metadata();
+    }
+
+    boolean isQuick() {
+        return isQuick;
+    }
+
+    /** Every step moves the cursor, however slow the store is. */
+    boolean isOver() {
+        boolean isFull = response.getProblemsCount() + unnamed.size() >= FINDINGS_MAX;
+        return hasAdvanced && (isFull || verifier.nowMs().getAsLong() >= endMs);
+    }
+
+    void advanced() {
+        hasAdvanced = true;
+    }
+
+    void verified(RemoteObject object) {
+        response.setObjectCount(response.getObjectCount() + 1)
+                .setSizeBytes(response.getSizeBytes() + object.sizeBytes());
+    }
+
+    void finishedPartition() {
+        response.setPartitionCount(response.getPartitionCount() + 1);
+        advanced();
+    }
+
+    void found(StorageProblem problem) {
+        response.addProblems(problem);
+    }
+
+    /** {@code name} is empty for an unknown topic. */
+    void foundUnnamed(TopicId topic, String name, ObjectStore.Listed key) {
+        UnnamedKeys.Builder keys = unnamed.computeIfAbsent(
+                topic,
+                first -> UnnamedKeys.newBuilder()
+                        .setTopicId(WireBytes.topicId(topic))
+                        .setTopic(name)
+                        .setFirstKey(key.key()));
+        keys.setKeyCount(keys.getKeyCount() + 1).setSizeBytes(keys.getSizeBytes() + key.sizeBytes());
+    }
+
+    VerifyStorageResponse.Builder finish() {
+        unnamed.values().forEach(response::addUnnamedKeys);
+        return response;
+    }
+}

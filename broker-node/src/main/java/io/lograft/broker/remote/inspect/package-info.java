@@ -1,0 +1,10 @@
+/**
+ * What operators learn about remote storage. {@link io.lograft.broker.remote.inspect.StorageFacts} describes it, {@link
+ * io.lograft.broker.remote.inspect.StoreProbe} tests a broker's access, and {@link
+ * io.lograft.broker.remote.inspect.BucketVerifier} compares the bucket with the metadata.
+ *
+ * <p>Threading: probes and verifications block their caller's thread. The rest is safe for use by several threads.
+ *
+ * <p>It never changes what a partition has uploaded.
+ */
+package io.lograft.broker.remote.inspect;

@@ -1,0 +1,128 @@
+package io.lograft.broker.remote.store;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Remembers the failures of a store for operators. The store counts as failing while its writes or its reads keep
+ * failing. Listings and deletions do not count, because no record depends on them. Safe for use by several threads.
+ */
+public final class WatchedStore implements ObjectStore {
+    /** Every store fails a request now and then. */
+    private static final int FAILURES_MIN = 3;
+
+    /** Uploads and readers retry much sooner. So after this time nothing waits for the store any more. */
+    private static final long FORGET_MS = 120_000;
+
+    /** A request that has failed, at a time in milliseconds since 1970. */
+    public record Incident(long wallMs, String message) {}
+
+    /** The failures of one kind of request since its last success. */
+    private static final class Streak {
+        private int count;
+        private long firstMs;
+        private long lastMs;
+
+        boolean isOver(long nowMs) {
+            return count == 0 || nowMs - lastMs > FORGET_MS;
+        }
+    }
+
+    private interface Attempt<T> {
+        T run() throws StoreException;
+    }
+
+    private final ObjectStore store;
+    private final LongSupplier wallMs;
+
+    // Guarded by this object's monitor.
+    private final Streak writes = new Streak();
+    private final Streak reads = new Streak();
+    private final Streak others = new Streak();
+    private Optional<Incident> lastFailure = Optional.empty();
+
+    public WatchedStore(ObjectStore store, LongSupplier wallMs) {
+        this.store = store;
+        this.wallMs = wallMs;
+    }
+
+    public synchronized Optional<Incident> lastFailure() {
+        return lastFailure;
+    }
+
+    /** Empty unless the store is failing now. */
+    public synchronized OptionalLong failingSinceMs() {
+        long nowMs = wallMs.getAsLong();
+        return Stream.of(writes, reads)
+                .filter(streak -> streak.count >= FAILURES_MIN && !streak.isOver(nowMs))
+                .mapToLong(streak -> streak.firstMs)
+                .min();
+    }
+
+    @Override
+    public void put(String key, List<ByteBuffer> parts) throws StoreException {
+        watched(writes, () -> {
+            store.put(key, parts);
+            return key;
+        });
+    }
+
+    @Override
+    public byte[] get(String key) throws StoreException {
+        return watched(reads, () -> store.get(key));
+    }
+
+    @Override
+    public byte[] get(String key, long position, int sizeBytes) throws StoreException {
+        return watched(reads, () -> store.get(key, position, sizeBytes));
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String afterKey) throws StoreException {
+        return watched(others, () -> store.list(prefix, afterKey));
+    }
+
+    @Override
+    public void delete(List<String> keys) throws StoreException {
+        watched(others, () -> {
+            store.delete(keys);
+            return keys;
+        });
+    }
+
+    private <T> T watched(Streak streak, Attempt<T> attempt) throws StoreException {
+        try {
+            T answer = attempt.run();
+            succeeded(streak);
+            return answer;
+        } catch (StoreException failure) {
+            failed(streak, failure);
+            throw failure;
+        }
+    }
+
+    private synchronized void succeeded(Streak streak) {
+        streak.count = 0;
+    }
+
+    private synchronized void failed(Streak streak, StoreException failure) {
+        long nowMs = wallMs.getAsLong();
+        if (streak.isOver(nowMs)) {
+            streak.count = 0;
+            streak.firstMs = nowMs;
+        }
+        // A store that answers that an object is missing works.
+        streak.count = failure.kind() == StoreException.Kind.UNAVAILABLE ? streak.count + 1 : 0;
+        streak.lastMs = nowMs;
+        lastFailure = Optional.of(new Incident(nowMs, failure.getMessage()));
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,70 @@
+package io.lograft.cli.remote;
+
+import io.lograft.broker.report.StorageJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.client.StorageCheck;
+import io.lograft.model.ErrorCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+
+/** {@code storage check}. */
+@Command(
+        name = "check",
+        description = {
+            "Have each live broker write, read, list and delete a small object in remote storage.",
+            "Exit with status 1 if a broker fails, or if the brokers do not share one store."
+        },
+        footer = {"", "Example:", "  lograft storage check"})
+final class CheckStorageCommand extends ClusterVerb {
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        StorageCheck check = cluster.admin().storage().check();
+        return Result.of(StorageJson.check(check), table(check)).then(() -> {
+            if (!check.downBrokers().isEmpty()) {
+                context.err()
+                        .println("warning: broker " + Table.numbers(check.downBrokers())
+                                + " is down, and was not checked");
+            }
+            if (!check.hasPassed()) {
+                throw new CliFailure(ErrorCode.REMOTE_STORAGE_UNAVAILABLE.name(), summary(check));
+            }
+        });
+    }
+
+    private static Table table(StorageCheck check) {
+        Table table = new Table("BROKER", "URL", "WRITE-MS", "READ-MS", "LIST-MS", "DELETE-MS", "RESULT");
+        for (StorageCheck.Broker broker : check.brokers()) {
+            table.row(
+                    broker.id(),
+                    broker.url().isEmpty() ? "-" : broker.url(),
+                    millis(broker.write()),
+                    millis(broker.read()),
+                    millis(broker.list()),
+                    millis(broker.delete()),
+                    broker.failure().orElse("ok"));
+        }
+        return table;
+    }
+
+    private static String millis(Optional<Duration> time) {
+        return time.map(taken -> Long.toString(taken.toMillis())).orElse("-");
+    }
+
+    private static String summary(StorageCheck check) {
+        List<StorageCheck.Broker> failed = check.brokers().stream()
+                .filter(broker -> broker.failure().isPresent())
+                .toList();
+        if (failed.isEmpty()) {
+            return "no broker is live";
+        }
+        return "the check failed at " + failed.size() + " of " + check.brokers().size() + " brokers; broker "
+                + failed.getFirst().id() + ": " + failed.getFirst().failure().orElseThrow();
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.cli.remote;
+
+import io.lograft.broker.report.StorageFindings;
+import io.lograft.broker.report.StorageJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.client.StorageStatus;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code storage status}. */
+@Command(
+        name = "status",
+        description = {
+            "Show what is uploaded, what has failed, and which deleted topics can be restored.",
+            "WAITING counts the records that are not uploaded yet. BEHIND is for how long an upload has been due."
+        },
+        footer = {"", "Example:", "  lograft storage status events"})
+final class StorageStatusCommand extends ClusterVerb {
+    @Parameters(arity = "0..1", paramLabel = "TOPIC", description = "Only this topic, with its partitions.")
+    private String topic = "";
+
+    @Option(names = "--partitions", description = "Show the partitions of all topics.")
+    private boolean wantsPartitions;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        StorageStatus status = cluster.admin().storage().status(topic);
+        Instant now = Instant.now();
+        boolean hasPartitions = wantsPartitions || !topic.isEmpty();
+        StorageTables tables = new StorageTables(status, now);
+        return Result.of(
+                        StorageJson.status(
+                                status, hasPartitions ? StorageJson::topicWithPartitions : StorageJson::topic, now),
+                        out -> {
+                            out.print(tables.brokers());
+                            out.println();
+                            if (status.topics().isEmpty()) {
+                                out.println(
+                                        topic.isEmpty()
+                                                ? "no topic uses remote storage"
+                                                : "no topic with the name " + topic + " uses remote storage");
+                            } else {
+                                out.print(hasPartitions ? tables.partitions() : tables.topics());
+                            }
+                            if (!status.deletedTopics().isEmpty()) {
+                                out.println();
+                                out.print(tables.deletedTopics());
+                            }
+                        })
+                .then(() -> {
+                    StorageFindings.troubles(status, now)
+                            .forEach(trouble -> context.err().println("warning: " + trouble));
+                    if (!status.silentBrokers().isEmpty()) {
+                        context.err()
+                                .println("warning: broker " + Table.numbers(status.silentBrokers())
+                                        + " did not answer, so some figures are missing");
+                    }
+                });
+    }
+}

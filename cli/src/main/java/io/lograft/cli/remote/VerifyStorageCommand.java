@@ -1,0 +1,103 @@
+package io.lograft.cli.remote;
+
+import io.lograft.broker.report.StorageJson;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Progress;
+import io.lograft.cli.Result;
+import io.lograft.cli.ResultStream;
+import io.lograft.cli.Table;
+import io.lograft.client.Lograft;
+import io.lograft.client.StorageAdmin;
+import io.lograft.client.StorageStatus;
+import io.lograft.client.StorageVerification;
+import io.lograft.model.Amount;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code storage verify}. */
+@Command(
+        name = "verify",
+        description = {
+            "Download what is in remote storage, and check it against the metadata. Nothing is changed.",
+            "Exit with status 1 if an object is missing or damaged. Leftover keys are only reported."
+        },
+        footer = {"", "Example:", "  lograft storage verify events"})
+final class VerifyStorageCommand extends ClusterVerb {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "TOPIC",
+            description = "Only this topic. Default: all topics, including deleted ones that can be restored.")
+    private String topic = "";
+
+    @Option(names = "--quick", description = "Check each object's size and footer, but do not download its records.")
+    private boolean isQuick;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        StorageVerification found = verify(context, cluster.admin().storage());
+        return Result.of(StorageJson.verification(found), out -> print(out, found))
+                .then(() -> {
+                    if (found.problemCount() > 0) {
+                        throw new CliFailure(
+                                "DAMAGED",
+                                Amount.present(found.problemCount(), "object")
+                                        + " missing or damaged in remote storage");
+                    }
+                });
+    }
+
+    private StorageVerification verify(CliContext context, StorageAdmin storage) {
+        StorageStatus status = storage.status(topic);
+        if (!topic.isEmpty() && status.topics().isEmpty()) {
+            throw new CliFailure("NOT_TIERED", "no topic with the name " + topic + " uses remote storage");
+        }
+        long totalBytes = status.topics().stream()
+                .mapToLong(StorageStatus.Topic::remoteBytes)
+                .sum();
+        try (Progress progress = Progress.ofBytes("verifying", totalBytes, context.err())) {
+            return storage.verify(
+                    topic, isQuick ? StorageVerification.Depth.QUICK : StorageVerification.Depth.FULL, sofar -> {
+                        long total = Math.max(totalBytes, sofar.sizeBytes());
+                        String problems = Amount.of(sofar.problemCount(), "problem");
+                        progress.show(
+                                sofar.sizeBytes(),
+                                total,
+                                problems,
+                                "verifying: " + sofar.sizeBytes() + " of about " + total + " bytes, " + problems);
+                    });
+        }
+    }
+
+    private void print(ResultStream out, StorageVerification found) {
+        if (!found.problems().isEmpty()) {
+            Table table = new Table("TOPIC", "PARTITION", "FIRST-OFFSET", "LAST-OFFSET", "PROBLEM");
+            found.problems()
+                    .forEach(problem -> table.row(
+                            problem.topic(),
+                            problem.partition(),
+                            problem.baseOffset(),
+                            problem.nextOffset() - 1,
+                            problem.message()));
+            out.print(table);
+        }
+        if (found.problemCount() > found.problems().size()) {
+            out.println(Amount.present(found.problemCount() - found.problems().size(), "more problem") + " not listed");
+        }
+        out.println(Amount.of(found.objectCount(), "intact object") + " with " + found.sizeBytes()
+                + " bytes of records in " + Amount.of(found.partitionCount(), "partition")
+                + (isQuick ? " (the records were not downloaded)" : ""));
+        found.leftovers().forEach(keys -> out.println("note: " + note(keys)));
+    }
+
+    private static String note(StorageVerification.Leftovers keys) {
+        String amount = Amount.of(keys.keyCount(), "leftover key") + " with " + keys.sizeBytes() + " bytes";
+        return keys.topic()
+                        .map(name -> "topic " + name + " has " + amount + ", which no manifest names")
+                        .orElse("the unknown topic " + keys.topicId() + " has " + amount
+                                + ", which the brokers never delete")
+                + "; the first is " + keys.firstKey();
+    }
+}

@@ -1,0 +1,145 @@
+package io.lograft.client;
+
+import io.lograft.model.TopicId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a cluster has in remote storage, and what has failed.
+ *
+ * <pre>{@code
+ * for (StorageStatus.Topic topic : admin.storage().status().topics()) {
+ *     System.out.println(topic.name() + ": " + topic.waitingRecords() + " records are not uploaded yet");
+ * }
+ * }</pre>
+ *
+ * <p>Immutable.
+ *
+ * @param isUsed true if any topic of the cluster uploads records, or has uploaded some
+ * @param brokers the live ones that can have replicas
+ * @param silentBrokers live, but they did not answer in time
+ * @param topics those that use remote storage, by name
+ * @param deletedTopics those whose objects are still in the store
+ */
+public record StorageStatus(
+        boolean isUsed,
+        List<Broker> brokers,
+        List<Integer> silentBrokers,
+        List<Topic> topics,
+        List<DeletedTopic> deletedTopics) {
+    /** A request or an upload that has failed. */
+    public record Incident(Instant time, String message) {}
+
+    /**
+     * A broker's access to the store.
+     *
+     * @param url empty if the broker has no {@code remote.storage.url}
+     * @param failingSince empty unless its writes or reads keep failing now
+     * @param behind how far the uploads of its slowest partition are behind
+     */
+    public record Broker(
+            int id, String url, Optional<Incident> lastFailure, Optional<Instant> failingSince, Duration behind) {}
+
+    /**
+     * A topic that uses remote storage.
+     *
+     * @param isUploading false if uploads are turned off
+     */
+    public record Topic(String name, boolean isUploading, List<Partition> partitions) {
+        /** True if the objects are the backup of a compacted topic, which consumers do not read. */
+        public boolean isBackup() {
+            return partitions.stream().anyMatch(partition -> partition.remote().isBackup());
+        }
+
+        public long remoteBytes() {
+            return partitions.stream()
+                    .mapToLong(partition -> partition.remote().sizeBytes())
+                    .sum();
+        }
+
+        /** The size of the leaders' logs. Like the following sums, it lacks the leaders that did not answer. */
+        public long localBytes() {
+            return leaders().stream().mapToLong(Leader::localBytes).sum();
+        }
+
+        /** The records that are not uploaded yet. */
+        public long waitingRecords() {
+            return partitions.stream().mapToLong(Partition::waitingRecords).sum();
+        }
+
+        /** How far the uploads of its slowest partition are behind. */
+        public Duration behind() {
+            return leaders().stream()
+                    .map(Leader::behind)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Duration.ZERO);
+        }
+
+        public Optional<Instant> lastUpload() {
+            return partitions.stream()
+                    .flatMap(partition -> partition.remote().lastUpload().stream())
+                    .max(Comparator.naturalOrder());
+        }
+
+        public Optional<Incident> lastFailure() {
+            return leaders().stream()
+                    .flatMap(leader -> leader.lastFailure().stream())
+                    .max(Comparator.comparing(Incident::time));
+        }
+
+        private List<Leader> leaders() {
+            return partitions.stream()
+                    .flatMap(partition -> partition.atLeader().stream())
+                    .toList();
+        }
+    }
+
+    /**
+     * A partition of such a topic.
+     *
+     * @param leader id of the leader's broker, -1 while there is none
+     * @param atLeader empty if the leader did not answer
+     */
+    public record Partition(int number, int leader, Uploaded remote, Optional<Leader> atLeader) {
+        /** The records that are not uploaded yet; 0 if the leader did not answer. */
+        public long waitingRecords() {
+            return atLeader.map(log -> Math.max(0, log.logEnd() - Math.max(log.start(), remote.end())))
+                    .orElse(0L);
+        }
+    }
+
+    /** The records from {@code start} to below {@code end} are in the store, and the quorum has committed that. */
+    public record Uploaded(long start, long end, long sizeBytes, boolean isBackup, Optional<Instant> lastUpload) {}
+
+    /**
+     * What a partition's leader knows.
+     *
+     * @param start offset of the oldest record that consumers can read
+     * @param localStart offset of the oldest record on the leader's disk
+     * @param behind for how long an upload has been due. Waiting for {@code remote.upload.interval.ms} does not count
+     * @param lastFailure since this broker became the leader
+     */
+    public record Leader(
+            long start,
+            long localStart,
+            long logEnd,
+            long localBytes,
+            Duration behind,
+            Optional<Incident> lastFailure) {}
+
+    /**
+     * A deleted topic whose objects are still in the store.
+     *
+     * @param restorableUntil empty once the deletion of its objects has begun
+     */
+    public record DeletedTopic(
+            String name,
+            TopicId id,
+            int partitionCount,
+            long remoteBytes,
+            Instant deleted,
+            Optional<Instant> restorableUntil) {}
+}
