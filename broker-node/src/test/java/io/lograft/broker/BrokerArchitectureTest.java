@@ -528,6 +528,7 @@ final class BrokerArchitectureTest {
             ROOT + "replica",
             ROOT + "replica.runtime",
             ROOT + "service",
+            ROOT + "service.read",
             ROOT + "validation",
             "io.lograft.access",
             METADATA,

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +93,7 @@ public final class Consumer implements AutoCloseable {
                 memory::tryTake,
                 options.isolation(),
                 options.rack()));
-        this.warnings = new ConsumerWarnings(session);
+        this.warnings = new ConsumerWarnings(session, runtime);
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.assigned = new AssignedPartitions(runtime, reset);
         this.group = groupId == null
@@ -448,6 +449,14 @@ public final class Consumer implements AutoCloseable {
         } finally {
             leave();
         }
+    }
+
+    /**
+     * Why the partition's leader cannot read the next records, such as an object that is missing from remote storage.
+     * {@link #poll} does not throw for it, because the consumer retries. Empty once records arrive again.
+     */
+    public Optional<LograftException> readFailure(TopicPartition partition) {
+        return runtime.readFailure(partition).map(failure -> new LograftException(failure.code(), failure.message()));
     }
 
     /**

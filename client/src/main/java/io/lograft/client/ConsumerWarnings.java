@@ -3,6 +3,7 @@ package io.lograft.client;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.WarningSchedule;
 import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.Session;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;
@@ -22,11 +23,13 @@ final class ConsumerWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(Consumer.class);
 
     private final Session session;
+    private final ConsumerRuntime runtime;
     private final WarningSchedule troubles = new WarningSchedule();
     private long checkedNs = System.nanoTime();
 
-    ConsumerWarnings(Session session) {
+    ConsumerWarnings(Session session, ConsumerRuntime runtime) {
         this.session = session;
+        this.runtime = runtime;
     }
 
     /** Looks whether all is well; {@code group} is null for a consumer without one. */
@@ -57,6 +60,9 @@ final class ConsumerWarnings {
             if (hasNoLeader(view, partition)) {
                 wrong.put(partition.toString(), "partition " + partition + " has no leader; waiting for one");
             }
+            runtime.readFailure(partition)
+                    .ifPresent(failure -> wrong.putIfAbsent(
+                            partition.toString(), "partition " + partition + " cannot be read, retrying: " + failure));
         }
         troubles.dueWarnings(wrong, ClientLoop.nowMs()).forEach(LOG::warn);
     }

@@ -24,6 +24,7 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
                         shared.state(),
                         parts.session()::submit,
                         parts.registry(),
+                        shared.reader().source(),
                         shared.groups(),
                         parts.peers()::channelTo,
                         source -> new KafkaSourceCluster(source, files.read(source.configFile())),

@@ -162,6 +162,12 @@ final class RecordScan {
                 }
             }
         }
+        // The other partitions are shown first. The step after their last record reports the failure.
+        if (recordsRead == 0) {
+            open.forEach(partition -> consumer.readFailure(partition).ifPresent(failure -> {
+                throw failure;
+            }));
+        }
     }
 
     private void take(ConsumerRecord record) {

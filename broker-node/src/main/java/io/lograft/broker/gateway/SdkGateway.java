@@ -176,7 +176,13 @@ final class SdkGateway implements RecordGateway {
                     consumer,
                     limits,
                     waitMs,
-                    () -> consumer.position(partition) >= end && System.nanoTime() - clientsDeadlineNs >= 0);
+                    () -> (consumer.position(partition) >= end
+                                    || consumer.readFailure(partition).isPresent())
+                            && System.nanoTime() - clientsDeadlineNs >= 0);
+            Optional<LograftException> failure = consumer.readFailure(partition);
+            if (records.isEmpty() && failure.isPresent()) {
+                throw failure.get();
+            }
             if (records.isEmpty() && memory.refusal().isPresent()) {
                 throw new LograftException(ErrorCode.BUSY, memory.refusal().get());
             }
@@ -194,7 +200,7 @@ final class SdkGateway implements RecordGateway {
     }
 
     /** Waits for the first records, and takes all that came with them. */
-    private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs, BooleanSupplier isAtEnd) {
+    private List<LogRecord> poll(Consumer consumer, Limits limits, long waitMs, BooleanSupplier isOver) {
         long deadlineNs = System.nanoTime() + waitMs * NANOS_PER_MS;
         List<LogRecord> records = new ArrayList<>();
         long sizeBytes = 0;
@@ -209,7 +215,7 @@ final class SdkGateway implements RecordGateway {
                 }
                 records.add(plain);
             }
-            leftNs = isAtEnd.getAsBoolean() ? 0 : deadlineNs - System.nanoTime();
+            leftNs = isOver.getAsBoolean() ? 0 : deadlineNs - System.nanoTime();
         }
         return records;
     }

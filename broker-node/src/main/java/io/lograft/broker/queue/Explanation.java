@@ -73,11 +73,8 @@ final class Explanation {
         }
         long firstSinceMs = first != null && first.attempts == 0 && first.dueMs != 0
                 ? first.dueMs
-                : log.batchAt(first == null ? scan.next : first.offset)
-                        .filter(batch -> batch.count() > 0 && batch.header().maxTimestampMs() >= 0)
-                        .map(batch -> batch.header().maxTimestampMs())
-                        .orElse(wallMs);
-        return Math.min(firstSinceMs, unfinished.timetable.nextDueMs());
+                : log.timestampAt(first == null ? scan.next : first.offset);
+        return Math.min(firstSinceMs < 0 ? wallMs : firstSinceMs, unfinished.timetable.nextDueMs());
     }
 
     List<Holdup> holdups(Predicate<OpenRecord> isAsked, QueueTime time) {

@@ -19,4 +19,12 @@ public interface QueueLog {
      * offset is outside the log or cannot be read yet.
      */
     Optional<QueueBatch> batchAt(long offset);
+
+    /** The greatest timestamp of the {@link #batchAt batch at an offset}, or -1. It may be an estimate. */
+    default long timestampAt(long offset) {
+        return batchAt(offset)
+                .filter(batch -> batch.count() > 0)
+                .map(batch -> batch.header().maxTimestampMs())
+                .orElse(-1L);
+    }
 }

@@ -30,6 +30,7 @@ public final class QueuePartition {
     private final DeadLetters deadLetters;
     private final Settling settling;
     private final Explanation explanation;
+    private final Reopening reopening;
     private QueuePolicy policy;
     private long memoryRecordsMax = Long.MAX_VALUE;
 
@@ -51,6 +52,7 @@ public final class QueuePartition {
         deadLetters = new DeadLetters(log, unfinished, () -> this.policy, head);
         settling = new Settling(log, unfinished, leases, deadLetters, () -> this.policy);
         explanation = new Explanation(log, unfinished, scan);
+        reopening = new Reopening(log, unfinished, scan);
         configure(policy, Long.MAX_VALUE);
         unfinished.deadCount = head.deadCount();
         unfinished.expiredCount = head.expiredCount();
@@ -332,11 +334,13 @@ public final class QueuePartition {
         Predicate<OpenRecord> isAsked = record -> key.isEmpty() || record.keyHash == keyHash;
         long changedCount = switch (command) {
             case QueueCommand.Retry retry -> endPauses(isAsked);
-            case QueueCommand.Redrive redrive -> reopen(redrive.offsets(), time.wallMs());
+            case QueueCommand.Redrive redrive -> reopening.reopen(redrive.offsets(), time.wallMs());
             default -> 0;
         };
         if (changedCount < 0) {
-            return QueueReport.refused(ErrorCode.BUSY, "the records cannot be read or stored yet");
+            return QueueReport.refused(
+                    ErrorCode.BUSY,
+                    outerObstacle.isEmpty() ? "the records cannot be read or stored yet" : outerObstacle);
         }
         List<Holdup> holdups = command instanceof QueueCommand.Explain ? explanation.holdups(isAsked, time) : List.of();
         return new QueueReport(ErrorCode.NONE, "", status(outerObstacle, time), holdups, changedCount);
@@ -353,32 +357,5 @@ public final class QueuePartition {
             unfinished.changes.settled(record.offset);
         }
         return paused.size();
-    }
-
-    /** Returns -1, and changes nothing, if a record cannot be read now. */
-    private long reopen(List<Long> offsets, long wallMs) {
-        SortedMap<Long, Long> keyHashes = new TreeMap<>();
-        for (long offset : offsets) {
-            if (offset < log.startOffset() || offset >= scan.next || unfinished.records.isOpen(offset)) {
-                continue;
-            }
-            QueueBatch batch = log.batchAt(offset).orElse(null);
-            if (batch == null || unfinished.changes.isFull()) {
-                return -1;
-            }
-            if (batch.contains(offset)) {
-                long keyHash = batch.keyHash(batch.indexFrom(offset));
-                KeyLane lane = unfinished.lanes.find(keyHash);
-                // From there on a refill would open the record a second time.
-                if (lane == null
-                        || offset < lane.behindFrom
-                        || (scan.rules.hasDelays() && batch.dueMs(batch.indexFrom(offset)) != 0)) {
-                    keyHashes.put(offset, keyHash);
-                }
-            }
-        }
-        keyHashes.forEach((offset, keyHash) -> unfinished.open(offset, keyHash, 0, wallMs));
-        unfinished.changes.await();
-        return keyHashes.size();
     }
 }

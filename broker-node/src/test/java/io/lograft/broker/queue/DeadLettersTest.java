@@ -2,6 +2,7 @@ package io.lograft.broker.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,20 @@ final class DeadLettersTest {
         queue.failOver();
 
         assertThat(queue.lease(worker, 10)).containsExactly(new LeasedSpan(0, 1, 1));
+    }
+
+    @Test
+    void aRedriveSucceedsThoughItsBatchesAreNeverDownloadedAtTheSameTime() {
+        queue.log.append("a");
+        queue.log.append("b");
+        assertThat(queue.drain(worker)).containsExactly(0L, 1L);
+        QueueCommand redrive = new QueueCommand.Redrive(List.of(0L, 1L));
+
+        queue.log.isAtHand = offset -> offset == 1;
+        assertThat(queue.run(redrive).error()).isEqualTo(ErrorCode.BUSY);
+        queue.log.isAtHand = offset -> offset == 0;
+
+        assertThat(queue.run(redrive).changedCount()).isEqualTo(2);
     }
 
     private OptionalInt route(int partitionCount) {

@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /** A log in memory, which tests fill, compact and cut. */
@@ -26,6 +27,9 @@ final class MemoryQueueLog implements QueueLog {
 
     long startOffset;
     long endOffset;
+
+    /** The other offsets cannot be read yet. */
+    LongPredicate isAtHand = offset -> true;
 
     @Override
     public void isolate(Isolation isolation) {
@@ -44,7 +48,7 @@ final class MemoryQueueLog implements QueueLog {
 
     @Override
     public Optional<QueueBatch> batchAt(long offset) {
-        return Optional.ofNullable(offset < startOffset ? null : batches.ceilingEntry(offset))
+        return Optional.ofNullable(offset < startOffset || !isAtHand.test(offset) ? null : batches.ceilingEntry(offset))
                 .map(Map.Entry::getValue);
     }
 

@@ -2,9 +2,13 @@ package io.lograft.broker.remote;
 
 import static io.lograft.broker.remote.TieredBroker.range;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
 import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadStart;
@@ -15,7 +19,9 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Reads and searches of records that only the store has. */
@@ -43,6 +49,79 @@ final class RemoteReadTest {
             assertThat(cursor.refusal().orElseThrow().message()).contains(key);
         });
         assertThat(broker.readFrom(missing.nextOffset())).isEqualTo(range(missing.nextOffset(), 60));
+        assertThat(broker.replica().isStopped()).as("the local disk is blamed").isFalse();
+    }
+
+    @Test
+    void everyDamagedByteOfTheBatchesAndTheIndexIsNoticed() {
+        upload(30);
+        RemoteObject object = broker.objects().getFirst();
+        byte[] bytes = broker.store.objects.get(object.key());
+        Downloads downloads =
+                new Downloads(new ThreadedStoreCalls(broker.store, Runnable::run, new ThreadedStoreCalls.Counts()));
+
+        for (int at = 0; at < object.sizeBytes() + object.indexBytes(); at++) {
+            bytes[at] ^= 0x10;
+            assertThatThrownBy(() -> downloads
+                            .index(object)
+                            .join()
+                            .chunks()
+                            .forEach(chunk -> downloads.chunk(object, chunk).join()))
+                    .hasMessageContaining(object.key() + " in remote storage is damaged");
+            bytes[at] ^= 0x10;
+        }
+    }
+
+    @Test
+    void aMissingManifestIsNamedAndReadingContinuesWhenItIsBack() {
+        upload(60);
+        String key = broker.pointer().manifestKey();
+        byte[] manifest = broker.store.objects.remove(key);
+
+        ReadCursor cursor = broker.open(0);
+        assertThat(broker.drain(cursor)).isEmpty();
+        assertThat(cursor.refusal().orElseThrow().message()).contains(key);
+
+        broker.store.objects.put(key, manifest);
+        broker.pass(2_000);
+        assertThat(broker.readFrom(0)).isEqualTo(range(0, 60));
+    }
+
+    @Test
+    void aReaderOfExpiredRecordsIsOutOfRangeThoughTheyAreCachedAndCannotBeDeleted() {
+        upload(60);
+        assertThat(broker.readFrom(0)).hasSize(60);
+        ReadCursor cursor = broker.open(5);
+        broker.store.refuses = call -> call.startsWith("delete");
+
+        broker.deleteRecords(40);
+
+        assertThat(broker.drain(cursor)).isEmpty();
+        assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+        assertThat(cursor.refusal().orElseThrow().logStartOffset()).isEqualTo(40);
+        assertThat(broker.readFrom(40)).isEqualTo(range(40, 60));
+    }
+
+    @Test
+    void aStalledSearchHoldsNoThreadAndItsRetriesSendNoRequests() {
+        upload(60);
+        broker.isStalling = true;
+        OffsetQuestion question =
+                new OffsetQuestion(TieredBroker.ORDERS, -1, new Position.AtOrAfter(TieredBroker.BEGIN_MS + 23));
+        var attempts = List.of(broker.offsets().find(question), broker.offsets().find(question));
+        broker.settle();
+
+        // This broker has only one thread.
+        assertThat(broker.offset(new Position.Latest())).isEqualTo(60);
+        assertThat(attempts).noneMatch(CompletableFuture::isDone);
+        assertThat(broker.stalled).hasSize(1);
+
+        broker.isStalling = false;
+        broker.stalled.remove().run();
+        assertThat(attempts).allMatch(attempt -> ((OffsetFinding.Found) broker.await(attempt)).offset() == 23);
+        long before = broker.gets();
+        assertThat(broker.offset(question.position())).isEqualTo(23);
+        assertThat(broker.gets()).isEqualTo(before);
     }
 
     @Test
@@ -83,6 +162,9 @@ final class RemoteReadTest {
         assertThat(broker.offset(new Position.GreatestTime())).isEqualTo(64);
         assertThat(((OffsetFinding.Refused) broker.ask(new Position.AtOrAfter(0))).code())
                 .isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+
+        broker.store.refuses = call -> false;
+        assertThat(broker.offset(new Position.AtOrAfter(0))).isZero();
     }
 
     @Test
@@ -114,14 +196,27 @@ final class RemoteReadTest {
     }
 
     @Test
-    void theAgeOfAnOldRecordCostsNoRequestForEachQuestion() {
-        upload(60);
-        broker.ask(new Position.AgeOf(30));
+    void theLagOfAGroupThatIsFarBehindCostsNoRequestForEachScrape() {
+        // Records come more and more slowly, so an estimate over a whole page would be far off.
+        for (long offset = 0; offset < 300; offset++) {
+            broker.write(TieredBroker.batch(
+                    BatchOptions.plain(Compression.NONE), TieredBroker.BEGIN_MS + offset * offset, "k"));
+        }
+        broker.pass(4_000);
+        RemoteObject page = broker.manifest().entries().stream()
+                .filter(RemoteObject::isPage)
+                .findFirst()
+                .orElseThrow();
+        long offset = (page.baseOffset() + page.nextOffset()) / 2;
+        // The first scrape loads the manifest, and the second one the page.
+        broker.ask(new Position.AgeOf(offset));
+        broker.ask(new Position.AgeOf(offset));
         long before = broker.gets();
 
-        OffsetFinding.Found found = (OffsetFinding.Found) broker.ask(new Position.AgeOf(30));
+        OffsetFinding.Found found = (OffsetFinding.Found) broker.ask(new Position.AgeOf(offset));
 
-        assertThat(found.timestampMs() - TieredBroker.BEGIN_MS).isBetween(28L, 32L);
+        assertThat(found.timestampMs() - TieredBroker.BEGIN_MS)
+                .isBetween((offset - 1) * (offset - 1), (offset + 1) * (offset + 1));
         assertThat(broker.gets()).isEqualTo(before);
     }
 

@@ -360,6 +360,10 @@ public final class TieredBroker implements Clock {
         return reader;
     }
 
+    public LeaderOffsets offsets() {
+        return offsets;
+    }
+
     public RemoteLogs uploads() {
         return logs;
     }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +48,7 @@ public final class ConsumerRuntime {
     private final BlockingQueue<FetchedChunk> chunks = new LinkedBlockingQueue<>();
     private final Map<TopicPartition, Long> highWatermarks = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Long> logStarts = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, Failure> readFailures = new ConcurrentHashMap<>();
     private final Consumer<ClusterView> onView = this::onView;
 
     private final Map<TopicPartition, Lane> lanes = new HashMap<>();
@@ -126,6 +128,11 @@ public final class ConsumerRuntime {
     /** The newest log start received, 0 for none. */
     public long logStart(TopicPartition partition) {
         return logStarts.getOrDefault(partition, 0L);
+    }
+
+    /** Why the leader could not read the partition's next records when it was last asked. */
+    public Optional<Failure> readFailure(TopicPartition partition) {
+        return Optional.ofNullable(readFailures.get(partition));
     }
 
     /** Tells on the client loop when one of these topics has got more partitions, and no longer of those before. */
@@ -302,6 +309,7 @@ public final class ConsumerRuntime {
             updateLeader(lane, view, nowMs, effects);
         }
         lane.reader.on(event, nowMs, effects);
+        readFailures.compute(lane.partition, (partition, before) -> lane.reader.readFailure());
         effects.forEach(effect -> execute(lane, effect, nowMs));
     }
 
@@ -391,6 +399,7 @@ public final class ConsumerRuntime {
                         flushStreams();
                     } else {
                         ErrorCode code = reply.failure().code();
+                        step(lane, new ReaderEvent.NotFound(lookUp.number(), reply.failure()));
                         // A passing failure is not reported to the application.
                         if (!code.isRetriable()
                                 || code == ErrorCode.UNKNOWN_TOPIC

@@ -429,7 +429,8 @@ public final class SettingTable {
     public static final Setting<Long> REMOTE_CACHE_BYTES = broker(
                     REMOTE, "remote.storage.cache.bytes", longsFrom(1 << 20))
             .described(
-                    "The heap for what readers download from remote storage. The default is a sixteenth of the heap.");
+                    "The heap for what readers download from remote storage. The default is 5 % of the heap beyond 256 MiB,"
+                            + " and at least 16 MiB.");
 
     public static final Setting<Long> REMOTE_UPLOAD_RATE = broker(
                     REMOTE,

@@ -2,6 +2,7 @@ package io.lograft.broker.app.remote;
 
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executor;
 public final class RemoteStorage implements AutoCloseable {
     private static final int UPLOAD_THREADS = 8;
     private static final int DOWNLOAD_THREADS = 32;
+    private static final long CACHE_BYTES_MIN = 16 << 20;
     private static final double MS_PER_SECOND = 1000;
 
     private final WatchedStore store;
@@ -35,7 +37,6 @@ public final class RemoteStorage implements AutoCloseable {
     /** Starts no thread but one loop until a topic uses the store. */
     public RemoteStorage(BrokerConfig config, ClusterMember member, ThreadSource threads, BrokerMetrics metrics) {
         store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote()), member.clocks()::wallMs);
-        long heapBytes = Runtime.getRuntime().maxMemory();
         EventLoop loop = threads.loop("remote", member.clocks());
         BrokerSession session = member.session();
         RemoteContext context = new RemoteContext(
@@ -48,7 +49,8 @@ public final class RemoteStorage implements AutoCloseable {
                 threads.workers("upload-read", Uploads.RUNNING_MAX),
                 new SecureRandom()::nextLong);
         RemoteLogs.Settings settings = new RemoteLogs.Settings(
-                RemoteLimits.withObjectBytes(Math.clamp(heapBytes / 16 / Uploads.RUNNING_MAX, 4 << 20, 64 << 20)),
+                RemoteLimits.withObjectBytes(Math.clamp(
+                        MemoryUse.REMOTE_UPLOADS.bytesOfThisProcess() / Uploads.RUNNING_MAX, 4 << 20, 64 << 20)),
                 config.remote().uploadBytesPerSecond(),
                 config.remote().deleteDelay().toMillis(),
                 config.storage().log().producerExpiry().toMillis());
@@ -56,7 +58,9 @@ public final class RemoteStorage implements AutoCloseable {
         // Readers have threads of their own, so that neither they nor uploads can starve the other.
         reads = new RemoteReads(
                 new ThreadedStoreCalls(store, threads.workers("download", DOWNLOAD_THREADS), counts),
-                config.remote().cacheBytes().orElse(heapBytes / 16),
+                config.remote()
+                        .cacheBytes()
+                        .orElse(Math.max(CACHE_BYTES_MIN, MemoryUse.REMOTE_CACHE.bytesOfThisProcess())),
                 loop);
         register(metrics);
         logs.start();

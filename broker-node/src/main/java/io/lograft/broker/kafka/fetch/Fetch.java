@@ -157,7 +157,8 @@ final class Fetch {
     }
 
     private void fail(PartitionData answer, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
-        hasFailure = true;
+        // Clients fetch again at once after this error, so an early answer would make them spin.
+        hasFailure |= code != ErrorCode.REMOTE_STORAGE_UNAVAILABLE;
         answer.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, code, call.version() >= TOPIC_IDS))
                 .setRecords(LogSlices.NONE);
         boolean isHinted = code == ErrorCode.NOT_LEADER || code == ErrorCode.FENCED_LEADER_EPOCH;

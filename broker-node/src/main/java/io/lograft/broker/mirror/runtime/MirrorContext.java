@@ -9,6 +9,7 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.GroupCoordination;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
@@ -30,12 +31,14 @@ import java.util.function.Function;
 /**
  * The parts of a broker that its mirrors use. Safe for use by several threads.
  *
+ * @param records reads this broker's own partitions, also from remote storage
  * @param sources connects to a source, or throws {@link MirrorException}
  */
 public record MirrorContext(
         ClusterState state,
         CommandSubmitter controller,
         PartitionRegistry partitions,
+        ReadSource records,
         GroupCoordination groups,
         Function<BrokerId, Optional<? extends Channel>> channels,
         Function<Mirror.Source, SourceCluster> sources,

@@ -1,12 +1,14 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.OwnTail;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.OffsetAppends;
+import io.lograft.broker.service.read.ReadSource;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchReader;
@@ -16,11 +18,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** The replica here of a mirrored partition, while this broker leads it. Any thread; reads may block. */
 record OwnLog(PartitionRuntime replica, ReadView view) {
     private static final long COMMIT_MS_MAX = 30_000;
+    private static final long DOWNLOAD_MS_MAX = 30_000;
     private static final int READ_BYTES = 1 << 20;
 
     /** Empty unless the replica has taken up the leadership. */
@@ -36,36 +42,62 @@ record OwnLog(PartitionRuntime replica, ReadView view) {
         return replica.produceCheck().rules().areKeysNeeded();
     }
 
-    /** Records that are only in remote storage are not read. */
     long startOffset() {
-        return Math.min(replica.log().logStartOffset(), view.highWatermark());
+        return Math.min(view.logStartOffset(), view.highWatermark());
     }
 
     boolean isAllCommitted() {
         return view.highWatermark() == replica.log().logEndOffset();
     }
 
-    /** Throws {@link MirrorException} if the log cannot be read now. */
+    /**
+     * Throws {@link MirrorException} if the log cannot be read now. It looks only at the local part, because remote
+     * storage would hold up the copies of all other partitions.
+     */
     OwnTail tail() {
         return OwnTail.find(
-                startOffset(), view.highWatermark(), offset -> read(offset, 1).getFirst());
+                Math.min(replica.log().logStartOffset(), view.highWatermark()),
+                view.highWatermark(),
+                offset -> read(ReadSource.LOCAL, offset, 1).getFirst());
     }
 
     /** The batches that hold the committed offsets from the first to below the second; throws as {@link #tail}. */
-    List<RecordBatch> batches(long fromOffset, long toOffset) {
+    List<RecordBatch> batches(ReadSource source, long fromOffset, long toOffset) {
         List<RecordBatch> batches = new ArrayList<>();
         for (long offset = fromOffset;
                 offset < toOffset;
                 offset = batches.getLast().nextOffset()) {
-            batches.addAll(read(offset, READ_BYTES));
+            awaitDownload(source, offset);
+            batches.addAll(read(source, offset, READ_BYTES));
         }
         return batches;
     }
 
-    private List<RecordBatch> read(long offset, int bytesMax) {
-        List<RecordBatch> batches = new ArrayList<>();
+    private void awaitDownload(ReadSource source, long offset) {
         try {
-            if (replica.read(offset, bytesMax, view.highWatermark()) instanceof LogRead.Batches read) {
+            // The copy takes the time limit, as other readers may wait for the same download.
+            for (var download = source.prepare(replica, offset);
+                    download.isPresent();
+                    download = source.prepare(replica, offset)) {
+                download.get()
+                        .copy()
+                        .orTimeout(DOWNLOAD_MS_MAX, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+        } catch (CompletionException failed) {
+            String why = failed.getCause() instanceof TimeoutException
+                    ? "remote storage does not answer"
+                    : failed.getCause().getMessage();
+            throw new MirrorException(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, replica.name() + ": " + why);
+        }
+    }
+
+    private List<RecordBatch> read(ReadSource source, long offset, int bytesMax) {
+        List<RecordBatch> batches = new ArrayList<>();
+        ReadLimit limit = new ReadLimit(bytesMax, Integer.MAX_VALUE);
+        try {
+            if (source.read(replica, offset, limit, view.highWatermark(), ByteBuffer::allocate)
+                    instanceof LogRead.Batches read) {
                 for (ByteBuffer slice : read.slices()) {
                     for (BatchReader reader = BatchReader.over(slice); reader.advance(); ) {
                         batches.add(reader.batch());

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 record Verification(MirrorContext context, VerifyMirrorRequest request) {
     private static final long WORK_MS = 5_000;
     private static final long RELAY_MS = 60_000;
+    private static final int FETCH_WAIT_MS = 500;
     private static final int FETCH_BYTES = 1 << 20;
 
     VerifyMirrorResponse run() {
@@ -74,14 +75,23 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
         }
         SourceView.Leader leader =
                 view.leader(name()).orElseThrow(() -> MirrorException.ofSource(view.absence(name())));
+        long firstOffset = found.getNextOffset();
         long untilMs = context.clock().nowMs() + WORK_MS;
         while (found.getNextOffset() < found.getEndOffset()
                 && found.getDifference().isEmpty()
                 && context.clock().nowMs() < untilMs) {
             SourceCluster.Read read =
                     new SourceCluster.Read(name(), link.origin().topicId(), leader.epoch(), found.getNextOffset(), -1);
-            switch (source.await(source.fetch(leader.broker(), List.of(read), 0, FETCH_BYTES))
+            switch (source.await(source.fetch(leader.broker(), List.of(read), FETCH_WAIT_MS, FETCH_BYTES))
                     .get(name())) {
+                case SourceAnswer.Records records
+                when !records.bytes().hasRemaining() && records.lastStableOffset() > read.offset() -> {
+                    // A source with tiered storage sends nothing until it has downloaded the records.
+                    if (found.getNextOffset() == firstOffset && context.clock().nowMs() >= untilMs) {
+                        throw MirrorException.ofSource(
+                                "the source sends no records of " + name() + " from offset " + firstOffset);
+                    }
+                }
                 case SourceAnswer.Records records -> compare(log, new SourceBatches(records, read.offset()), found);
                 case SourceAnswer.OutOfRange(long start) when start > read.offset() -> found.setNextOffset(start);
                 case SourceAnswer.Unavailable(String reason) -> throw MirrorException.ofSource(reason);
@@ -91,7 +101,7 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
         return found.build();
     }
 
-    private static void compare(OwnLog log, SourceBatches batches, VerifyMirrorResponse.Builder found) {
+    private void compare(OwnLog log, SourceBatches batches, VerifyMirrorResponse.Builder found) {
         long from = found.getNextOffset();
         long to = Math.min(batches.nextOffset(), found.getEndOffset());
         if (to == from) {
@@ -99,7 +109,9 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
             return;
         }
         RecordMatch match = RecordMatch.of(
-                log.batches(from, to), batches.visible(), new RecordMatch.Scope(from, to, log.isCompacted()));
+                log.batches(context.records(), from, to),
+                batches.visible(),
+                new RecordMatch.Scope(from, to, log.isCompacted()));
         found.setNextOffset(to)
                 .setEqualRecords(found.getEqualRecords() + match.equalCount())
                 .setUnmatchedRecords(found.getUnmatchedRecords() + match.unmatchedCount())

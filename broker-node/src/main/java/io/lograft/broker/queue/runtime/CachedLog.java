@@ -91,6 +91,15 @@ final class CachedLog implements QueueLog {
         });
     }
 
+    /** Each scrape of the metrics asks for it, so it downloads no record. */
+    @Override
+    public long timestampAt(long offset) {
+        boolean isRemote = offset >= startOffset() && offset < partition.log().logStartOffset();
+        return isRemote && cache.find(offset).isEmpty()
+                ? context.local().offsets().estimateMs(partition, offset)
+                : QueueLog.super.timestampAt(offset);
+    }
+
     private void read(long offset) {
         boolean isResting = !failure.isEmpty() && loop.clock().nowMs() < failedAtMs + AGAIN_AFTER_MS;
         if (isResting || (preparing != null && preparingOffset == offset)) {
@@ -104,6 +113,9 @@ final class CachedLog implements QueueLog {
             ReadCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
             slices = batches.slices();
             keep(offset, batches);
+            if (bytes == SINGLE_READ_BYTES && !slices.isEmpty()) {
+                cursor.leave();
+            }
         }
         if (slices.isEmpty() && cursor.refusal().isEmpty() && preparing == null) {
             preparing = cursor;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Where an object's batches are, and which of them were aborted. Immutable.
@@ -24,17 +25,21 @@ public record ObjectIndex(List<Chunk> chunks, List<AbortedTransaction> aborted) 
      * @param crc of all bytes, as the checksum of a batch leaves out its offset and leader epoch
      */
     public record Chunk(long baseOffset, long nextOffset, long position, int sizeBytes, long maxTimestampMs, int crc) {
-        /** Verifies the downloaded bytes of this chunk, and each batch in them. */
+        /**
+         * Verifies the downloaded bytes of this chunk. Its batches were verified before its checksum was computed, so
+         * their own checksums are needed only to name the damaged batch.
+         */
         public ByteBuffer verified(String key, byte[] bytes) throws StoreException {
             ByteBuffer batches = ByteBuffer.wrap(bytes);
-            String damage = BatchFrames.readAll(batches, baseOffset, 0, new ArrayList<>());
-            if (damage == null && (bytes.length != sizeBytes || Envelope.crc(batches) != crc)) {
-                damage = "the checksum of the offsets " + baseOffset + " to " + (nextOffset - 1) + " does not match";
+            if (bytes.length == sizeBytes && Envelope.crc(batches) == crc) {
+                return batches;
             }
-            if (damage != null) {
-                throw StoreException.damaged(key, damage);
-            }
-            return batches;
+            throw StoreException.damaged(
+                    key,
+                    Objects.requireNonNullElse(
+                            BatchFrames.readAll(batches, baseOffset, 0, new ArrayList<>()),
+                            "the checksum of the offsets " + baseOffset + " to " + (nextOffset - 1)
+                                    + " does not match"));
         }
     }
 

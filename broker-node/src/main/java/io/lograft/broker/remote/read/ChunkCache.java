@@ -146,6 +146,20 @@ final class ChunkCache {
         }
     }
 
+    /** A reader stops at the spot. Its chunk, and those that were downloaded ahead of it, may make room for others. */
+    void leave(Spot spot) {
+        synchronized (this) {
+            find(spot).ifPresent(chunk -> {
+                release(chunk);
+                chunk.ahead().stream()
+                        .map(offset -> chunks.get(spot.at(offset)))
+                        .filter(Objects::nonNull)
+                        .forEach(this::release);
+            });
+        }
+        startWaiting();
+    }
+
     /** Completes when the reader is to look again: the chunk is there, or the reader has to show that it still waits. */
     CompletableFuture<Void> request(Spot spot, Origin origin) {
         CompletableFuture<Void> done;

@@ -63,13 +63,18 @@ final class ObjectCatalog {
         return find(partition, Known.class).map(Known::manifest);
     }
 
+    /** The objects of a page, if it is loaded. */
+    Optional<List<RemoteObject>> loadedPage(RemoteObject page) {
+        return find(page.key(), Page.class).map(Page::objects);
+    }
+
     /** The objects that an entry stands for. */
     CompletableFuture<List<RemoteObject>> objects(RemoteObject entry) {
         if (!entry.isPage()) {
             return CompletableFuture.completedFuture(List.of(entry));
         }
-        return find(entry.key(), Page.class)
-                .map(page -> CompletableFuture.completedFuture(page.objects()))
+        return loadedPage(entry)
+                .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> downloads.page(entry).thenApply(objects -> {
                     keep(entry.key(), new Page(objects), (long) objects.size() * ENTRY_BYTES);
                     return objects;

@@ -105,6 +105,13 @@ public final class RemoteReads implements ReadSource {
                 : readOlder(partition, offset, limit, endOffsetExclusive);
     }
 
+    @Override
+    public void leave(PartitionRuntime partition, long offset) {
+        if (offset < partition.log().logStartOffset()) {
+            chunks.leave(spot(partition, offset));
+        }
+    }
+
     /** The local start follows a committed start only after a moment. */
     private static boolean isLocal(PartitionRuntime partition, long offset, LogRead read) {
         return read instanceof LogRead.OutOfRange outside

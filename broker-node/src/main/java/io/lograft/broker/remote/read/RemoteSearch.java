@@ -13,10 +13,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -30,47 +27,49 @@ import java.util.stream.Stream;
  * threads.
  */
 final class RemoteSearch implements RemoteTimes {
-    /** How long an estimate waits before it asks for a partition's manifest again. */
-    private static final long LOAD_AGAIN_MS = 300_000;
+    /** What a search looks for. */
+    private enum Aim {
+        FIRST,
+        GREATEST
+    }
 
+    /** The records between two offsets do not change within a leader epoch. */
+    private record Sought(PartitionId partition, int leaderEpoch, long start, long localStart, Aim aim, long timeMs) {}
+
+    private final SharedSearches<Sought> searches = new SharedSearches<>();
     private final Downloads downloads;
     private final ObjectCatalog catalog;
-    private final LongSupplier nowMs;
-
-    /** When an estimate last asked for each manifest; the earliest first. Guarded by this object's monitor. */
-    private final Map<PartitionId, Long> loadedMs = new LinkedHashMap<>();
+    private final TimeEstimates estimates;
 
     RemoteSearch(Downloads downloads, ObjectCatalog catalog, LongSupplier nowMs) {
         this.downloads = downloads;
         this.catalog = catalog;
-        this.nowMs = nowMs;
+        this.estimates = new TimeEstimates(catalog, nowMs);
     }
 
     @Override
     public CompletableFuture<Optional<OffsetAndTime>> firstFrom(PartitionRuntime partition, long timestampMs) {
-        return search(partition, timestampMs, scope -> scope.first(timestampMs));
+        return search(partition, Aim.FIRST, timestampMs);
     }
 
     @Override
     public CompletableFuture<Optional<OffsetAndTime>> greatestFrom(PartitionRuntime partition, long timestampMs) {
-        return search(
-                partition,
-                timestampMs,
-                scope -> scope.greatestMs()
-                        .thenCompose(greatestMs -> greatestMs < timestampMs ? nothing() : scope.first(greatestMs)));
+        return search(partition, Aim.GREATEST, timestampMs);
     }
 
-    private CompletableFuture<Optional<OffsetAndTime>> search(
-            PartitionRuntime partition,
-            long timestampMs,
-            Function<Scope, CompletableFuture<Optional<OffsetAndTime>>> search) {
+    private CompletableFuture<Optional<OffsetAndTime>> search(PartitionRuntime partition, Aim aim, long timestampMs) {
         long localStart = partition.log().logStartOffset();
         RemoteSpan span = partition.log().remote();
         if (span.firstOffset(localStart) >= localStart || span.maxTimestampMs() < timestampMs) {
             return nothing();
         }
-        return catalog.manifest(partition.id(), span)
-                .thenCompose(manifest -> search.apply(new Scope(manifest, span.startOffset(), localStart)));
+        long start = span.startOffset();
+        return searches.find(
+                new Sought(partition.id(), partition.view().leaderEpoch(), start, localStart, aim, timestampMs),
+                () -> catalog.manifest(partition.id(), span)
+                        .thenApply(manifest -> new Scope(manifest, start, localStart))
+                        .thenCompose(
+                                scope -> aim == Aim.FIRST ? scope.first(timestampMs) : scope.greatest(timestampMs)));
     }
 
     private static CompletableFuture<Optional<OffsetAndTime>> nothing() {
@@ -125,8 +124,12 @@ final class RemoteSearch implements RemoteTimes {
                                     .thenApply(records -> records.stream().findFirst())));
         }
 
+        CompletableFuture<Optional<OffsetAndTime>> greatest(long fromMs) {
+            return greatestMs().thenCompose(greatestMs -> greatestMs < fromMs ? nothing() : first(greatestMs));
+        }
+
         /** Only the first chunk may have its greatest timestamp in a deleted record, so only that one is downloaded. */
-        CompletableFuture<Long> greatestMs() {
+        private CompletableFuture<Long> greatestMs() {
             List<RemoteObject> entries = within(manifest.entries()).toList();
             return catalog.objects(entries.getFirst()).thenCompose(ofFirst -> {
                 List<RemoteObject> objects = within(ofFirst).toList();
@@ -185,38 +188,8 @@ final class RemoteSearch implements RemoteTimes {
         }
     }
 
-    /**
-     * Interpolates between the greatest timestamps of two entries. Until the manifest is loaded, the answer is the
-     * greatest timestamp of all uploads, which makes the age too low.
-     */
     @Override
     public long estimateMs(PartitionRuntime partition, long offset) {
-        RemoteSpan span = partition.log().remote();
-        long beforeMs = -1;
-        for (RemoteObject entry :
-                catalog.lastManifest(partition.id()).map(Manifest::entries).orElse(List.of())) {
-            if (offset < entry.nextOffset()) {
-                double share = (double) Math.max(0, offset - entry.baseOffset())
-                        / (double) (entry.nextOffset() - entry.baseOffset());
-                return beforeMs < 0
-                        ? entry.maxTimestampMs()
-                        : beforeMs + (long) (share * (double) (entry.maxTimestampMs() - beforeMs));
-            }
-            beforeMs = entry.maxTimestampMs();
-        }
-        if (span.hasRecords() && mayLoad(partition.id())) {
-            // A failure leaves the rough answer. Readers and uploads report the store's trouble.
-            catalog.manifest(partition.id(), span);
-        }
-        return span.maxTimestampMs();
-    }
-
-    private synchronized boolean mayLoad(PartitionId partition) {
-        long now = nowMs.getAsLong();
-        for (Iterator<Long> oldest = loadedMs.values().iterator();
-                oldest.hasNext() && now - oldest.next() >= LOAD_AGAIN_MS; ) {
-            oldest.remove();
-        }
-        return loadedMs.putIfAbsent(partition, now) == null;
+        return estimates.timestampMs(partition.id(), partition.log().remote(), offset);
     }
 }

@@ -106,6 +106,11 @@ public final class LeaderOffsets {
         };
     }
 
+    /** About the timestamp of a record that only remote storage has, or -1. Does not wait, and downloads no record. */
+    public long estimateMs(PartitionRuntime partition, long offset) {
+        return remote.estimateMs(partition, offset);
+    }
+
     /** A new leader that does not know its end yet can name a record that it finds, but cannot say that there is none. */
     private CompletableFuture<OffsetFinding> atOrAfter(
             long timestampMs, PartitionRuntime partition, OffsetQuestion question) {

@@ -76,6 +76,11 @@ public final class PartitionReader {
                 .flatMap(partition -> RackReads.followerFor(partition, partition.view(), start, leaderships));
     }
 
+    /** For a reader that has a thread of its own, and needs no cursor. */
+    public ReadSource source() {
+        return source;
+    }
+
     private void openAtFollower(ReadCursor cursor, PartitionRuntime partition, ReadStart start) {
         ReadView view = partition.view();
         if (RackReads.admits(partition, view, start, leaderships)) {

@@ -242,8 +242,24 @@ public final class ReadCursor implements AutoCloseable {
         }
     }
 
+    /** Closes a request's cursor whose reader will not come back for the records after it. */
+    public void leave() {
+        if (phase != Phase.ENDED) {
+            source.leave(partition, offset);
+        }
+        end();
+    }
+
     @Override
     public void close() {
+        if (style == ReadStart.Style.STREAM && partition != null) {
+            leave();
+        } else {
+            end();
+        }
+    }
+
+    private void end() {
         if (isAtFollower && phase != Phase.ENDED) {
             partition.followerReaders().leave();
         }

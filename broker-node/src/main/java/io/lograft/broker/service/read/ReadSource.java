@@ -63,4 +63,7 @@ public interface ReadSource {
     default Optional<CompletableFuture<Void>> prepare(PartitionRuntime partition, long offset) {
         return Optional.empty();
     }
+
+    /** A reader will not continue at this offset, so what was prepared for it may go. */
+    default void leave(PartitionRuntime partition, long offset) {}
 }

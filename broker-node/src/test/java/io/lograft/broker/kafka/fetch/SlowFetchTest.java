@@ -11,6 +11,7 @@ import io.lograft.model.ErrorCode;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -55,9 +56,14 @@ final class SlowFetchTest {
     }
 
     @Test
-    void aLaterFailureEndsTheWait() {
+    void aFailureIsToldOnlyWhenTheWaitEndsSoThatTheClientDoesNotSpin() {
         fetch(60_000);
         source.fail("the bucket is gone");
+        broker.settle(client);
+        assertThat(client.outboundMessages()).isEmpty();
+
+        // A request of another kind ends the wait.
+        broker.send(client, SampleRequests.frame(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData()));
         assertThat(answer().errorCode()).isEqualTo(KafkaErrors.code(ApiKeys.FETCH, ErrorCode.STORAGE_ERROR, true));
     }
 

@@ -53,6 +53,7 @@ final class TopicSyncTest {
             this::submit,
             null,
             null,
+            null,
             broker -> Optional.empty(),
             address -> source,
             new MirrorContext.Settings(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), Duration.ZERO, Duration.ZERO),

@@ -18,7 +18,7 @@ final class CachedLogTest {
         broker.write(30);
         broker.pass(4_000);
         assertThat(broker.log().logStartOffset()).isPositive();
-        QueueLeaders.Local local = new QueueLeaders.Local(null, broker.reader(), null, null, 1 << 20);
+        QueueLeaders.Local local = new QueueLeaders.Local(null, broker.reader(), broker.offsets(), null, 1 << 20);
         QueueContext context = new QueueContext(broker::image, local, null, null, new QueueMemory(1 << 20), null);
         log = new CachedLog(context, broker.replica(), 0, broker.replica().loop(), () -> wakeCount++);
     }
@@ -50,5 +50,25 @@ final class CachedLogTest {
         broker.pass(2_000);
         assertThat(reads(0)).isTrue();
         assertThat(log.obstacle()).isEmpty();
+    }
+
+    @Test
+    void theAgeOfAQueueThatIsFarBehindCostsNoRequestForEachScrape() {
+        broker.write(30);
+        broker.pass(4_000);
+        long offset = broker.objects().get(1).baseOffset() + 1;
+        assertThat(offset).isLessThan(broker.log().logStartOffset());
+        int uploadCalls = broker.store.calls.size();
+        for (int scrape = 0; scrape < 2; scrape++) {
+            log.timestampAt(offset);
+            broker.settle();
+        }
+        long before = broker.gets();
+
+        assertThat(log.timestampAt(offset) - TieredBroker.BEGIN_MS).isBetween(offset - 2, offset + 2);
+        broker.settle();
+        assertThat(broker.gets()).isEqualTo(before);
+        assertThat(broker.store.calls.subList(uploadCalls, broker.store.calls.size()))
+                .noneMatch(call -> call.startsWith("get ") && call.endsWith(".log"));
     }
 }

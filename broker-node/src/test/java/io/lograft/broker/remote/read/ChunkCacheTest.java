@@ -76,7 +76,7 @@ final class ChunkCacheTest {
     }
 
     @Test
-    void aThousandReadersTakeTurnsAndWasteNoDownload() {
+    void allPartitionsOfAFetchOverAThousandAdvanceAndWasteNoDownload() {
         long[] read = read(1_000, 70);
 
         assertThat(LongStream.of(read).min().orElseThrow()).isPositive();
@@ -116,5 +116,18 @@ final class ChunkCacheTest {
         passASecond();
         assertThat(cache.request(spot(0, 0), origin)).isNotDone();
         assertThat(downloads).isEqualTo(2);
+    }
+
+    @Test
+    void readersOfSingleRecordsDoNotKeepTheRoomFromOthers() {
+        for (int reader = 0; reader < 17; reader++) {
+            cache.request(spot(reader, 0), origin);
+        }
+        running.remove().complete(BYTES);
+        assertThat(downloads).isEqualTo(16);
+
+        cache.leave(spot(0, 0));
+
+        assertThat(downloads).isEqualTo(17);
     }
 }

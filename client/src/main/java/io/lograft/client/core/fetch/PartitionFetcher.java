@@ -1,5 +1,6 @@
 package io.lograft.client.core.fetch;
 
+import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class PartitionFetcher {
     private int failures;
     private long nextDenialMs = Long.MIN_VALUE;
     private long blockedUntilMs = Long.MIN_VALUE;
+    private Failure readFailure;
 
     /**
      * Makes a reader that waits for its first position.
@@ -62,6 +64,11 @@ public final class PartitionFetcher {
         return number;
     }
 
+    /** The failure of a disk or of remote storage that this reader keeps retrying; null if there is none. */
+    public Failure readFailure() {
+        return readFailure;
+    }
+
     /** Handles an event, and adds the resulting actions to {@code effects}. */
     public void on(ReaderEvent event, long nowMs, List<ReaderEffect> effects) {
         if (event instanceof ReaderEvent.LeaderIs leaderIs) {
@@ -72,6 +79,8 @@ public final class PartitionFetcher {
             lookUp(seekTo.place(), effects);
         } else if (event instanceof ReaderEvent.Found found) {
             onFound(found, effects);
+        } else if (event instanceof ReaderEvent.NotFound notFound && notFound.number() == number) {
+            note(notFound.failure());
         } else if (event instanceof ReaderEvent.Fetched fetched) {
             onFetched(fetched);
         } else if (event instanceof ReaderEvent.Refused refused) {
@@ -112,6 +121,7 @@ public final class PartitionFetcher {
     private void startAt(long newOffset, int newLastReadEpoch, List<ReaderEffect> effects) {
         stop(State.WAITING, effects);
         offset = newOffset;
+        readFailure = null;
         lastReadEpoch = newLastReadEpoch;
         blockedUntilMs = Long.MIN_VALUE;
     }
@@ -133,6 +143,7 @@ public final class PartitionFetcher {
             offset = Math.max(offset, fetched.nextOffset());
             lastReadEpoch = fetched.lastEpoch();
             failures = 0;
+            readFailure = null;
             if (follower.is(assignedTo)) {
                 follower.forgetFailures();
             }
@@ -148,6 +159,7 @@ public final class PartitionFetcher {
             return;
         }
         assignedTo = NO_LEADER; // The leader has forgotten the partition already.
+        note(refused.failure());
         ErrorCode code = refused.failure().code();
         if (code == ErrorCode.OFFSET_OUT_OF_RANGE && outOfRange != null) {
             lookUp(LogPlace.at(outOfRange), effects);
@@ -162,6 +174,12 @@ public final class PartitionFetcher {
             stop(State.IDLE, effects);
             effects.add(new ReaderEffect.Report(refused.failure()));
         }
+    }
+
+    private void note(Failure failure) {
+        boolean isOfStorage =
+                failure.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE || failure.code() == ErrorCode.STORAGE_ERROR;
+        readFailure = isOfStorage ? failure : null;
     }
 
     private void onStreamBroken(ReaderEvent.StreamBroken broken, long nowMs, List<ReaderEffect> effects) {
@@ -200,6 +218,9 @@ public final class PartitionFetcher {
         }
         number++;
         state = next;
+        if (next != State.WAITING) {
+            readFailure = null;
+        }
     }
 
     private void assignIfPossible(long nowMs, List<ReaderEffect> effects) {

@@ -35,6 +35,9 @@ public sealed interface ReaderEvent {
     /** The answer to {@link ReaderEffect.LookUp}. */
     record Found(long number, long offset) implements ReaderEvent {}
 
+    /** A {@link ReaderEffect.LookUp} has failed. */
+    record NotFound(long number, Failure failure) implements ReaderEvent {}
+
     /**
      * Batches came in.
      *

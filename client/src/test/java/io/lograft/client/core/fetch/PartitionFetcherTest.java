@@ -2,6 +2,8 @@ package io.lograft.client.core.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.core.Failure;
+import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,5 +36,36 @@ class PartitionFetcherTest {
         reader.on(new ReaderEvent.Seek(100, 3), 0, effects);
 
         assertThat(effects).containsExactly(new ReaderEffect.Assign(1, 100, 5, 3, reader.number()));
+    }
+
+    @Test
+    void aFailureOfRemoteStorageIsRetriedAndKnownUntilRecordsArrive() {
+        Failure missing = new Failure(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "the object a.log is missing");
+        PartitionFetcher reader = new PartitionFetcher(LogEdge.LATEST, 0);
+        List<ReaderEffect> effects = new ArrayList<>();
+        reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
+
+        reader.on(new ReaderEvent.Refused(reader.number(), missing), 0, effects);
+        reader.on(ReaderEvent.Wake.INSTANCE, 1_000, effects);
+
+        assertThat(effects).endsWith(new ReaderEffect.Assign(1, 100, 5, -1, reader.number()));
+        assertThat(reader.readFailure()).isEqualTo(missing);
+        reader.on(new ReaderEvent.Fetched(reader.number(), 200, 5), 1_000, effects);
+        assertThat(reader.readFailure()).isNull();
+    }
+
+    @Test
+    void aFailedSearchByTimeIsKnownUntilTheReaderSeeks() {
+        Failure missing = new Failure(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "the object a.log is missing");
+        PartitionFetcher reader = new PartitionFetcher(null, 0);
+        List<ReaderEffect> effects = new ArrayList<>();
+        reader.on(new ReaderEvent.SeekTo(LogPlace.writtenSince(7)), 0, effects);
+
+        reader.on(new ReaderEvent.NotFound(reader.number(), missing), 0, effects);
+
+        assertThat(reader.readFailure()).isEqualTo(missing);
+        reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
+        assertThat(reader.readFailure()).isNull();
     }
 }
