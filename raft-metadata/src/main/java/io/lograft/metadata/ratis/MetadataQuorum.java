@@ -76,7 +76,8 @@ public final class MetadataQuorum implements AutoCloseable {
     private final RaftServer server;
     private final Listeners listeners;
     private final MetadataStateMachine stateMachine;
-    private final VoterRequests requests = new VoterRequests();
+    private final EarlyElectionRuntime earlyElection;
+    private final VoterRequests requests;
     private final LeadershipWatch leadership;
     private final ExecutorService submitter;
     private final RaftAdmin admin;
@@ -98,6 +99,8 @@ public final class MetadataQuorum implements AutoCloseable {
         this.inFlight = new Semaphore(config.limits().inFlightMax());
         this.submitter = Executors.newSingleThreadExecutor(
                 Thread.ofPlatform().name("metadata-submit").daemon(true).factory());
+        this.earlyElection = new EarlyElectionRuntime(this::raft, config.timings());
+        this.requests = new VoterRequests(earlyElection);
         this.leadership = new LeadershipWatch(this, listeners.leadership(), config.timings());
         this.stateMachine = new MetadataStateMachine(
                 directory.storeDir(), listeners.committed(), leadership::checkSoon, new Failures());
@@ -401,6 +404,7 @@ public final class MetadataQuorum implements AutoCloseable {
         }
         isClosed = true;
         stateMachine.expectClose();
+        earlyElection.close();
         leadership.close();
         server.close();
         submitter.shutdownNow();

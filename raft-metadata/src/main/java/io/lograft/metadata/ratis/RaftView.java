@@ -18,7 +18,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 
 /** The state of a Raft server, in our types. Reads only. */
 record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
@@ -44,6 +46,26 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
     boolean isLeaderReady() {
         DivisionInfo info = info();
         return info.isAlive() && info.isLeaderReady();
+    }
+
+    /** True if this server follows that leader in that term, has a vote, and knows of no change of the voters. */
+    boolean isVotingFollowerOf(RaftPeerId leader, long term) {
+        DivisionInfo info = info();
+        return info.isAlive()
+                && info.isFollower()
+                && info.getCurrentTerm() == term
+                && leader.equals(info.getLeaderId())
+                && isMember()
+                && division().getRaftConf().getPreviousPeers().isEmpty();
+    }
+
+    /** The last entry of the log, or of the checkpoint if the log is empty. */
+    TermIndex lastEntry() {
+        RaftServer.Division division = division();
+        return Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
+                .or(() -> Optional.ofNullable(division.getStateMachine().getLatestSnapshot())
+                        .map(SnapshotInfo::getTermIndex))
+                .orElse(TermIndex.INITIAL_VALUE);
     }
 
     /** True while the log has entries that are not on this server's disk yet. */

@@ -2,6 +2,7 @@ package io.lograft.metadata.ratis;
 
 import io.lograft.model.AddressText;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
@@ -13,14 +14,30 @@ final class VoterPort {
 
     /** Blocks for a second at most, but for the look-up of the name. */
     static boolean isReached(VoterAddress voter) {
+        try {
+            return connects(voter);
+        } catch (IOException outOfReach) {
+            return false;
+        }
+    }
+
+    /** True if the voter's host answers that nothing listens at the port. Blocks like {@link #isReached}. */
+    static boolean isClosed(VoterAddress voter) {
+        try {
+            return !connects(voter);
+        } catch (IOException failed) {
+            return failed instanceof ConnectException
+                    && String.valueOf(failed.getMessage()).contains("refused");
+        }
+    }
+
+    private static boolean connects(VoterAddress voter) throws IOException {
         try (Socket socket = new Socket()) {
             // Closed with a reset: the remains of a connection could keep the voter from listening there again.
             socket.setSoLinger(true, 0);
             socket.connect(new InetSocketAddress(AddressText.bare(voter.host()), voter.raftPort()), REACH_MS);
             // Without a listener, a connection on this machine may reach itself.
             return !socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
-        } catch (IOException outOfReach) {
-            return false;
         }
     }
 }

@@ -5,9 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -16,11 +18,16 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
 /**
- * Sees the requests of other voters before Ratis does: notes whom they come from, and applies {@link CommitBound}. Safe
- * for use by several threads.
+ * Sees the requests of other voters before Ratis does: notes whom they come from, applies {@link CommitBound}, and
+ * passes on to {@link EarlyElectionRuntime} what concerns it. Safe for use by several threads.
  */
 final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor {
     private final Map<RaftPeerId, Long> lastRequestNs = new ConcurrentHashMap<>();
+    private final EarlyElectionRuntime election;
+
+    VoterRequests(EarlyElectionRuntime election) {
+        this.election = election;
+    }
 
     /** How long the voter has been silent, but not more than the time given. */
     long silenceMs(RaftPeerId voter, long mostMs) {
@@ -36,24 +43,67 @@ final class VoterRequests implements GrpcServices.Customizer, ServerInterceptor 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+        WatchedCall<Q, R> watched = new WatchedCall<>(call);
+        return new SimpleForwardingServerCallListener<>(next.startCall(watched, headers)) {
             @Override
             public void onMessage(Q message) {
-                super.onMessage(seen(message));
+                super.onMessage(watched.seen(message));
+            }
+
+            @Override
+            public void onCancel() {
+                watched.ended();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                watched.ended();
+                super.onComplete();
             }
         };
     }
 
-    @SuppressWarnings("unchecked") // The replacement has the class of the message.
-    private <Q> Q seen(Q message) {
-        if (message instanceof AppendEntriesRequestProto append) {
-            recordRequest(append.getServerRequest().getRequestorId());
-            return (Q) CommitBound.applied(append);
+    /** One request for a vote, or one stream of appends. gRPC delivers a call's events one after the other. */
+    private final class WatchedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        private RequestVoteRequestProto voteRequest;
+        /** The sender of the appends; null if there were none. */
+        private ByteString leader;
+
+        private long leaderTerm;
+
+        private WatchedCall(ServerCall<Q, R> call) {
+            super(call);
         }
-        if (message instanceof RequestVoteRequestProto vote) {
-            recordRequest(vote.getServerRequest().getRequestorId());
+
+        @SuppressWarnings("unchecked") // The replacement has the class of the message.
+        private Q seen(Q message) {
+            if (message instanceof AppendEntriesRequestProto append) {
+                leader = append.getServerRequest().getRequestorId();
+                leaderTerm = append.getLeaderTerm();
+                recordRequest(leader);
+                election.leaderHeard(leaderTerm);
+                return (Q) CommitBound.applied(append);
+            }
+            if (message instanceof RequestVoteRequestProto vote) {
+                voteRequest = vote;
+                recordRequest(vote.getServerRequest().getRequestorId());
+            }
+            return message;
         }
-        return message;
+
+        @Override
+        @SuppressWarnings("unchecked") // The replacement has the class of the message.
+        public void sendMessage(R message) {
+            super.sendMessage(
+                    message instanceof RequestVoteReplyProto reply ? (R) election.amend(voteRequest, reply) : message);
+        }
+
+        private void ended() {
+            if (leader != null && !leader.isEmpty()) {
+                election.streamEnded(RaftPeerId.valueOf(leader), leaderTerm);
+            }
+        }
     }
 
     private void recordRequest(ByteString voter) {

@@ -8,7 +8,7 @@
  * was formed of), {@code raft/<group>/} (Ratis' log, and in {@code sm/} the checkpoints), {@code store/} (the live
  * RocksDB, outside of {@code sm/}, which an installed snapshot replaces as a whole).
  *
- * <p>Threads are Ratis' own, one that submits and one for timers and leadership. Listeners are called on them and must
- * not block.
+ * <p>Threads are Ratis' own, one that submits, one for timers and leadership, and short-lived ones for an early
+ * election. Listeners are called on them and must not block.
  */
 package io.lograft.metadata.ratis;

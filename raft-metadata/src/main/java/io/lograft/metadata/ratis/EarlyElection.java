@@ -1,0 +1,116 @@
+package io.lograft.metadata.ratis;
+
+import io.lograft.model.BrokerId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides when a voter stands for election before its election timeout, because the leader's process has ended.
+ *
+ * <pre>
+ * state       when                                             then
+ * trusting    a stream of the leader's appends ends            suspecting: the leader's port is probed
+ * suspecting  the port refuses the connection                  convinced: the other voters are asked for a pre-vote
+ * convinced   another voter is the better successor            it waits for that voter
+ *             a majority grants the pre-vote                   it stands for election
+ * any         the leader is heard, or the patience is over     trusting
+ * </pre>
+ *
+ * <p>A convinced voter grants pre-votes, which Ratis would refuse for a whole election timeout after the last heartbeat.
+ * So a healthy leader keeps its place unless a majority has lost its streams and finds its port closed. All voters rank
+ * the successors alike, so only one of those that reach each other stands.
+ *
+ * <p>Only the time of an election is decided here. Ratis holds the election, with all of Raft's rules, and its timeout
+ * still covers every case that is missed here.
+ *
+ * <p>Pure; times are monotonic milliseconds. Owned by: {@link EarlyElectionRuntime}, under its lock.
+ */
+final class EarlyElection {
+    private static final Comparator<LogEnd> BY_LOG =
+            Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
+    private static final Comparator<LogEnd> BY_RANK = BY_LOG.thenComparing(LogEnd::voter, Comparator.reverseOrder());
+
+    /** The last entry of a voter's log. */
+    record LogEnd(BrokerId voter, long term, long index) {}
+
+    /** Another voter's answer to the request for a pre-vote, with the term that it is in. */
+    record PreVote(LogEnd log, long term, boolean isGranted) {}
+
+    /** A doubt about the leader of a term, which lasts until {@code endMs} at most. */
+    record Suspicion(long number, long term, long endMs) {}
+
+    /** What follows from one round of pre-votes. */
+    enum Step {
+        STAND,
+        ASK_AGAIN,
+        LEAVE_TO_OTHERS
+    }
+
+    private final long patienceMs;
+    /** Null while the leader is trusted. */
+    private Suspicion suspicion;
+
+    private boolean isConvinced;
+    private long suspicionCount;
+
+    /** A suspicion lasts for {@code patienceMs}. After that the election timeout is as quick. */
+    EarlyElection(long patienceMs) {
+        this.patienceMs = patienceMs;
+    }
+
+    /** The leader of this term has sent an append or a heartbeat. */
+    void leaderHeard(long term) {
+        if (suspicion != null && suspicion.term() <= term) {
+            suspicion = null;
+        }
+    }
+
+    /** A stream of this term's leader has ended. Returns the suspicion to look into, if it is a new one. */
+    Optional<Suspicion> streamEnded(long term, long nowMs) {
+        if (suspicion != null && isOpen(suspicion, nowMs) && suspicion.term() >= term) {
+            return Optional.empty();
+        }
+        suspicion = new Suspicion(++suspicionCount, term, nowMs + patienceMs);
+        isConvinced = false;
+        return Optional.of(suspicion);
+    }
+
+    /** False once the leader was heard again, or the patience is over. */
+    boolean isOpen(Suspicion doubt, long nowMs) {
+        return doubt.equals(suspicion) && nowMs < doubt.endMs();
+    }
+
+    /** The suspected leader's port has refused a connection. */
+    void portClosed(Suspicion doubt) {
+        isConvinced |= doubt.equals(suspicion);
+    }
+
+    /** Whether this voter, which is in {@code term}, grants a pre-vote although its election timeout has not passed. */
+    boolean grants(LogEnd candidate, LogEnd own, long term, long nowMs) {
+        return suspicion != null
+                && isConvincedOf(suspicion, nowMs)
+                && suspicion.term() == term
+                && BY_LOG.compare(candidate, own) >= 0;
+    }
+
+    /**
+     * Judges a round of pre-votes.
+     *
+     * @param voterCount all voters, including this one and the leader
+     * @param answers of the voters that have answered
+     */
+    Step judge(Suspicion doubt, LogEnd own, int voterCount, List<PreVote> answers, long nowMs) {
+        boolean isOvertaken = answers.stream()
+                .anyMatch(answer -> answer.term() > doubt.term() || BY_RANK.compare(answer.log(), own) > 0);
+        if (isOvertaken || !isConvincedOf(doubt, nowMs)) {
+            return Step.LEAVE_TO_OTHERS;
+        }
+        long votes = 1 + answers.stream().filter(PreVote::isGranted).count();
+        return votes > voterCount / 2 ? Step.STAND : Step.ASK_AGAIN;
+    }
+
+    private boolean isConvincedOf(Suspicion doubt, long nowMs) {
+        return isConvinced && isOpen(doubt, nowMs);
+    }
+}

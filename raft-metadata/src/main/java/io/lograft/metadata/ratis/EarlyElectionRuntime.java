@@ -1,0 +1,174 @@
+package io.lograft.metadata.ratis;
+
+import io.lograft.metadata.ratis.EarlyElection.LogEnd;
+import io.lograft.metadata.ratis.EarlyElection.PreVote;
+import io.lograft.metadata.ratis.EarlyElection.Step;
+import io.lograft.metadata.ratis.EarlyElection.Suspicion;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shell of {@link EarlyElection}. It probes the port of a suspected leader, asks the other voters for their
+ * pre-votes, and has Ratis start the election. Safe for use by several threads; each suspicion is looked into on a thread
+ * of its own.
+ */
+final class EarlyElectionRuntime implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EarlyElectionRuntime.class);
+    private static final long PAUSE_MIN_MS = 5;
+    private static final long PAUSE_MAX_MS = 200;
+    private static final Executor THREADS =
+            task -> Thread.ofPlatform().name("metadata-election").daemon(true).start(task);
+
+    private final Supplier<RaftView> raft;
+    private final EarlyElection election;
+    private final long answerWaitMs;
+    private volatile boolean isClosed;
+
+    EarlyElectionRuntime(Supplier<RaftView> raft, QuorumTimings timings) {
+        this.raft = raft;
+        this.election = new EarlyElection(timings.electionMinMs());
+        this.answerWaitMs = timings.electionMinMs() / 2;
+    }
+
+    synchronized void leaderHeard(long term) {
+        election.leaderHeard(term);
+    }
+
+    synchronized void streamEnded(RaftPeerId leader, long term) {
+        if (!isClosed) {
+            election.streamEnded(term, nowMs()).ifPresent(doubt -> THREADS.execute(() -> lookInto(doubt, leader)));
+        }
+    }
+
+    /** Returns Ratis' reply to a request for a vote, but with a pre-vote granted if the leader is known to be gone. */
+    synchronized RequestVoteReplyProto amend(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
+        if (!request.getPreVote() || reply.getServerReply().getSuccess()) {
+            return reply;
+        }
+        LogEnd candidate = logEnd(request.getServerRequest().getRequestorId(), request.getCandidateLastEntry());
+        if (!election.grants(candidate, preVote(reply).log(), reply.getTerm(), nowMs())) {
+            return reply;
+        }
+        return reply.toBuilder()
+                .setServerReply(reply.getServerReply().toBuilder().setSuccess(true))
+                .build();
+    }
+
+    private void lookInto(Suspicion doubt, RaftPeerId leader) {
+        try {
+            if (awaitClosedPort(doubt, leader)) {
+                LOG.info("the process of the controller, broker {}, has ended", QuorumGroup.brokerOf(leader));
+                canvass(doubt, leader);
+            }
+        } catch (IOException | RuntimeException failed) {
+            if (!isClosed) {
+                LOG.warn("cannot start an election early; waiting for the election timeout", failed);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Probes more than once, because a process that ends may close its connections before its port. */
+    private boolean awaitClosedPort(Suspicion doubt, RaftPeerId leader) throws InterruptedException {
+        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, leader); pauseMs = pause(pauseMs)) {
+            if (raft.get().voter(leader).filter(VoterPort::isClosed).isPresent()) {
+                synchronized (this) {
+                    election.portClosed(doubt);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Asks more than once, because the other voters may find the port closed a moment later. */
+    private void canvass(Suspicion doubt, RaftPeerId leader) throws IOException, InterruptedException {
+        RaftCandidacy candidacy = new RaftCandidacy(raft.get(), leader, doubt.term());
+        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, leader); pauseMs = pause(pauseMs)) {
+            Step step = askAll(doubt, leader, candidacy);
+            if (step == Step.STAND && candidacy.stand()) {
+                LOG.info("standing for election, as a majority of the voters has lost the controller");
+            }
+            if (step != Step.ASK_AGAIN) {
+                return;
+            }
+        }
+    }
+
+    private Step askAll(Suspicion doubt, RaftPeerId leader, RaftCandidacy candidacy) {
+        List<CompletableFuture<Optional<PreVote>>> requests = candidacy.otherFollowers().stream()
+                .map(voter -> CompletableFuture.supplyAsync(() -> ask(voter, doubt, leader, candidacy), THREADS)
+                        .completeOnTimeout(Optional.empty(), answerWaitMs, TimeUnit.MILLISECONDS))
+                .toList();
+        List<PreVote> answers =
+                requests.stream().flatMap(request -> request.join().stream()).toList();
+        LogEnd own = logEnd(raft.get().server().getId().toByteString(), candidacy.lastEntry());
+        int voterCount = raft.get().voters().voters().size();
+        synchronized (this) {
+            return election.judge(doubt, own, voterCount, answers, nowMs());
+        }
+    }
+
+    private Optional<PreVote> ask(RaftPeerId voter, Suspicion doubt, RaftPeerId leader, RaftCandidacy candidacy) {
+        try {
+            return Optional.of(preVote(candidacy.askForPreVote(voter)));
+        } catch (IOException failed) {
+            LOG.debug("voter {} did not answer the request for a pre-vote", voter, failed);
+            if (isCurrent(doubt, leader)) {
+                // If that voter was down a while ago, gRPC may not try its port again for many seconds.
+                raft.get().reconnect(voter);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Ratis is asked outside the lock, so that its threads never wait for it here. */
+    private boolean isCurrent(Suspicion doubt, RaftPeerId leader) {
+        if (isClosed || !raft.get().isVotingFollowerOf(leader, doubt.term())) {
+            return false;
+        }
+        synchronized (this) {
+            return election.isOpen(doubt, nowMs());
+        }
+    }
+
+    /** Sleeps, and returns the length of the next pause. */
+    private static long pause(long pauseMs) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(pauseMs);
+        return Math.min(PAUSE_MAX_MS, pauseMs * 2);
+    }
+
+    private static PreVote preVote(RequestVoteReplyProto reply) {
+        return new PreVote(
+                logEnd(reply.getServerReply().getReplyId(), reply.getLastEntry()),
+                reply.getTerm(),
+                reply.getServerReply().getSuccess());
+    }
+
+    private static LogEnd logEnd(ByteString voter, TermIndexProto entry) {
+        return new LogEnd(QuorumGroup.brokerOf(RaftPeerId.valueOf(voter)), entry.getTerm(), entry.getIndex());
+    }
+
+    private static long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** To be called before the Raft server closes, which ends the leader's streams too. */
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,65 @@
+package io.lograft.metadata.ratis;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.ProtoUtils;
+
+/** The requests to Ratis by which a follower tries to succeed the leader of a term. They block. Any thread. */
+record RaftCandidacy(RaftView raft, RaftPeerId leader, long term) {
+
+    /** All voters but this one and the leader. */
+    List<RaftPeerId> otherFollowers() {
+        return raft.voters().voters().stream()
+                .map(QuorumGroup::peerId)
+                .filter(voter -> !voter.equals(leader) && !voter.equals(self()))
+                .toList();
+    }
+
+    TermIndexProto lastEntry() {
+        return raft.lastEntry().toProto();
+    }
+
+    /** A pre-vote changes neither the term nor the vote of the voter that is asked. */
+    RequestVoteReplyProto askForPreVote(RaftPeerId voter) throws IOException {
+        return raft.server()
+                .getServerRpc()
+                .requestVote(RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(header(self(), voter))
+                        .setCandidateTerm(term)
+                        .setCandidateLastEntry(lastEntry())
+                        .setPreVote(true)
+                        .build());
+    }
+
+    /**
+     * Starts an election, with the request that a leader sends when it hands over. Returns false if Ratis refuses, as it
+     * does once this voter has a later term or is a candidate already.
+     */
+    boolean stand() throws IOException {
+        return raft.server()
+                .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(header(leader, self()))
+                        .setLeaderLastEntry(lastEntry())
+                        .build())
+                .getServerReply()
+                .getSuccess();
+    }
+
+    private RaftPeerId self() {
+        return raft.server().getId();
+    }
+
+    private RaftRpcRequestProto header(RaftPeerId from, RaftPeerId to) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(from.toByteString())
+                .setReplyId(to.toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(raft.group().getGroupId()))
+                .build();
+    }
+}

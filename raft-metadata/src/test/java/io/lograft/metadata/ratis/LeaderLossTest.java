@@ -1,0 +1,93 @@
+package io.lograft.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.BrokerId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The election timeout is longer than these tests may take, so every election but the first is an early one. */
+@Timeout(180)
+final class LeaderLossTest {
+    private static final QuorumTimings TIMINGS = new QuorumTimings(600_000, 700_000, 100, 2_000, 60_000, 1_000, 600_000);
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void aLeaderThatEndsIsSucceededAtOnceInOneElection() throws Exception {
+        try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, QuorumConfig.Limits.STANDARD)) {
+            voters.startAll();
+            // From the second round on, the successor needs the vote of a voter that was down.
+            for (int round = 0; round < 3; round++) {
+                int leader = awaitFollowed(voters);
+                long term = voters.voter(leader).status().term();
+
+                voters.stop(leader);
+
+                MetadataQuorum successor = voters.voter(voters.awaitControllerOtherThan(leader));
+                assertThat(successor.status().term()).isEqualTo(term + 1);
+                commit(successor);
+                voters.start(leader);
+            }
+        }
+    }
+
+    @Test
+    void aLeaderWhoseConnectionsBreakStaysAndNoPreVoteIsGranted() throws Exception {
+        try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, QuorumConfig.Limits.STANDARD)) {
+            voters.startAll();
+            int leaderId = awaitFollowed(voters);
+            MetadataQuorum leader = voters.voter(leaderId);
+            long term = leader.status().term();
+            List<MetadataQuorum> followers = Stream.of(1, 2, 3)
+                    .filter(id -> id != leaderId)
+                    .map(voters::voter)
+                    .toList();
+            RaftCandidacy candidacy = new RaftCandidacy(followers.getFirst().raft(), peerId(leader), term);
+
+            for (int round = 0; round < 3; round++) {
+                followers.parallelStream().forEach(follower -> leader.raft().reconnect(peerId(follower)));
+
+                assertThat(candidacy
+                                .askForPreVote(peerId(followers.getLast()))
+                                .getServerReply()
+                                .getSuccess())
+                        .isFalse();
+                commit(leader);
+            }
+
+            assertThat(leader.isController()).isTrue();
+            assertThat(followers).allMatch(follower -> follower.status().term() == term);
+        }
+    }
+
+    private static RaftPeerId peerId(MetadataQuorum voter) {
+        return QuorumGroup.peerId(voter.self());
+    }
+
+    private static void commit(MetadataQuorum leader) throws Exception {
+        assertThat(leader.submit(new MetadataCommand.NoOp())
+                        .get(60, TimeUnit.SECONDS)
+                        .isOk())
+                .isTrue();
+    }
+
+    /** Returns the controller, once all voters follow it. */
+    private static int awaitFollowed(TestVoters voters) {
+        int leader = voters.awaitController();
+        TestVoters.await(
+                "all voters to follow " + leader,
+                () -> Stream.of(1, 2, 3)
+                        .allMatch(id -> voters.voter(id).leader().equals(Optional.of(new BrokerId(leader)))));
+        return leader;
+    }
+}
