@@ -7,7 +7,9 @@ import io.lograft.metadata.ratis.EarlyElection.Suspicion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -34,6 +36,7 @@ final class EarlyElectionRuntime implements AutoCloseable {
     private final Supplier<RaftView> raft;
     private final EarlyElection election;
     private final long answerWaitMs;
+    private final Set<RaftPeerId> connecting = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     EarlyElectionRuntime(Supplier<RaftView> raft, QuorumTimings timings) {
@@ -66,11 +69,37 @@ final class EarlyElectionRuntime implements AutoCloseable {
                 .build();
     }
 
-    private void lookInto(Suspicion doubt, RaftPeerId leader) {
+    /**
+     * Keeps a follower's connections to the other followers open, which Raft itself does not use while there is a leader.
+     * An election then waits for no handshake. Does not block.
+     */
+    void connectFollowers() {
+        RaftView view = raft.get();
+        RaftPeerId leader = view.leaderId();
+        RaftCandidacy candidacy = new RaftCandidacy(view, leader, view.term());
+        if (leader != null && isFollowing(candidacy)) {
+            candidacy.otherFollowers().stream()
+                    .filter(connecting::add)
+                    .forEach(voter -> Thread.ofVirtual().name("connect-" + voter).start(() -> connect(voter, candidacy)));
+        }
+    }
+
+    private void connect(RaftPeerId voter, RaftCandidacy candidacy) {
         try {
-            if (awaitClosedPort(doubt, leader)) {
+            candidacy.connect(voter);
+        } catch (IOException failed) {
+            dropConnection(voter, candidacy, failed);
+        } finally {
+            connecting.remove(voter);
+        }
+    }
+
+    private void lookInto(Suspicion doubt, RaftPeerId leader) {
+        RaftCandidacy candidacy = new RaftCandidacy(raft.get(), leader, doubt.term());
+        try {
+            if (awaitClosedPort(doubt, candidacy)) {
                 LOG.info("the process of the controller, broker {}, has ended", QuorumGroup.brokerOf(leader));
-                canvass(doubt, leader);
+                canvass(doubt, candidacy);
             }
         } catch (IOException | RuntimeException failed) {
             if (!isClosed) {
@@ -82,9 +111,9 @@ final class EarlyElectionRuntime implements AutoCloseable {
     }
 
     /** Probes more than once, because a process that ends may close its connections before its port. */
-    private boolean awaitClosedPort(Suspicion doubt, RaftPeerId leader) throws InterruptedException {
-        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, leader); pauseMs = pause(pauseMs)) {
-            if (raft.get().voter(leader).filter(VoterPort::isClosed).isPresent()) {
+    private boolean awaitClosedPort(Suspicion doubt, RaftCandidacy candidacy) throws InterruptedException {
+        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, candidacy); pauseMs = pause(pauseMs)) {
+            if (raft.get().voter(candidacy.leader()).filter(VoterPort::isClosed).isPresent()) {
                 synchronized (this) {
                     election.portClosed(doubt);
                 }
@@ -95,10 +124,9 @@ final class EarlyElectionRuntime implements AutoCloseable {
     }
 
     /** Asks more than once, because the other voters may find the port closed a moment later. */
-    private void canvass(Suspicion doubt, RaftPeerId leader) throws IOException, InterruptedException {
-        RaftCandidacy candidacy = new RaftCandidacy(raft.get(), leader, doubt.term());
-        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, leader); pauseMs = pause(pauseMs)) {
-            Step step = askAll(doubt, leader, candidacy);
+    private void canvass(Suspicion doubt, RaftCandidacy candidacy) throws IOException, InterruptedException {
+        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, candidacy); pauseMs = pause(pauseMs)) {
+            Step step = askAll(doubt, candidacy);
             if (step == Step.STAND && candidacy.stand()) {
                 LOG.info("standing for election, as a majority of the voters has lost the controller");
             }
@@ -108,9 +136,9 @@ final class EarlyElectionRuntime implements AutoCloseable {
         }
     }
 
-    private Step askAll(Suspicion doubt, RaftPeerId leader, RaftCandidacy candidacy) {
+    private Step askAll(Suspicion doubt, RaftCandidacy candidacy) {
         List<CompletableFuture<Optional<PreVote>>> requests = candidacy.otherFollowers().stream()
-                .map(voter -> CompletableFuture.supplyAsync(() -> ask(voter, doubt, leader, candidacy), THREADS)
+                .map(voter -> CompletableFuture.supplyAsync(() -> ask(voter, candidacy), THREADS)
                         .completeOnTimeout(Optional.empty(), answerWaitMs, TimeUnit.MILLISECONDS))
                 .toList();
         List<PreVote> answers =
@@ -122,22 +150,30 @@ final class EarlyElectionRuntime implements AutoCloseable {
         }
     }
 
-    private Optional<PreVote> ask(RaftPeerId voter, Suspicion doubt, RaftPeerId leader, RaftCandidacy candidacy) {
+    private Optional<PreVote> ask(RaftPeerId voter, RaftCandidacy candidacy) {
         try {
             return Optional.of(preVote(candidacy.askForPreVote(voter)));
         } catch (IOException failed) {
-            LOG.debug("voter {} did not answer the request for a pre-vote", voter, failed);
-            if (isCurrent(doubt, leader)) {
-                // If that voter was down a while ago, gRPC may not try its port again for many seconds.
-                raft.get().reconnect(voter);
-            }
+            dropConnection(voter, candidacy, failed);
             return Optional.empty();
         }
     }
 
+    /** After a failure gRPC may not try the port again for many seconds, even if the voter is back by then. */
+    private void dropConnection(RaftPeerId voter, RaftCandidacy candidacy, IOException failure) {
+        LOG.debug("voter {} did not answer the request for a pre-vote", voter, failure);
+        if (isFollowing(candidacy)) {
+            raft.get().reconnect(voter);
+        }
+    }
+
+    private boolean isFollowing(RaftCandidacy candidacy) {
+        return !isClosed && raft.get().isVotingFollowerOf(candidacy.leader(), candidacy.term());
+    }
+
     /** Ratis is asked outside the lock, so that its threads never wait for it here. */
-    private boolean isCurrent(Suspicion doubt, RaftPeerId leader) {
-        if (isClosed || !raft.get().isVotingFollowerOf(leader, doubt.term())) {
+    private boolean isCurrent(Suspicion doubt, RaftCandidacy candidacy) {
+        if (!isFollowing(candidacy)) {
             return false;
         }
         synchronized (this) {

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class LeadershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatch.class);
     private static final long LOOK_PERIOD_MS = 500;
+    private static final long CONNECT_PERIOD_MS = 2_000;
     private static final long NO_TERM = -1;
     private static final long HAND_OVER_MS = 3_000;
 
@@ -48,13 +49,15 @@ final class LeadershipWatch implements AutoCloseable {
         this.timings = timings;
     }
 
-    void start() {
+    /** {@code connectFollowers} is run now and then, and must not block. */
+    void start(Runnable connectFollowers) {
         isStarted = true;
         leaderSeenMs = nowMs();
         unstuckSeenMs = leaderSeenMs;
         repeat(LOOK_PERIOD_MS, this::check);
         repeat(LOOK_PERIOD_MS, this::reconnect);
         repeat(LOOK_PERIOD_MS, this::stepDownIfStuck);
+        repeat(CONNECT_PERIOD_MS, connectFollowers);
         repeat(timings.noOpPeriodMs(), this::writeNoOp);
         repeat(timings.snapshotPeriodMs(), this::makeCheckpoint);
         checkSoon();

@@ -146,7 +146,7 @@ public final class MetadataQuorum implements AutoCloseable {
                     .orElse(new IOException("the Raft server cannot start: " + failed.getMessage(), failed));
         }
         directory.markVoted();
-        quorum.leadership.start();
+        quorum.leadership.start(quorum.earlyElection::connectFollowers);
         return quorum;
     }
 

@@ -8,6 +8,8 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.ProtoUtils;
 
 /** The requests to Ratis by which a follower tries to succeed the leader of a term. They block. Any thread. */
@@ -27,14 +29,26 @@ record RaftCandidacy(RaftView raft, RaftPeerId leader, long term) {
 
     /** A pre-vote changes neither the term nor the vote of the voter that is asked. */
     RequestVoteReplyProto askForPreVote(RaftPeerId voter) throws IOException {
-        return raft.server()
-                .getServerRpc()
-                .requestVote(RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(header(self(), voter))
-                        .setCandidateTerm(term)
-                        .setCandidateLastEntry(lastEntry())
-                        .setPreVote(true)
-                        .build());
+        return requestPreVote(voter, lastEntry());
+    }
+
+    /** Opens the connection, by a request for a pre-vote that is refused because it names an empty log. */
+    void connect(RaftPeerId voter) throws IOException {
+        requestPreVote(voter, TermIndex.INITIAL_VALUE.toProto());
+    }
+
+    private RequestVoteReplyProto requestPreVote(RaftPeerId voter, TermIndexProto lastEntry) throws IOException {
+        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(header(self(), voter))
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(lastEntry)
+                .setPreVote(true)
+                .build();
+        try {
+            return raft.server().getServerRpc().requestVote(request);
+        } catch (StatusRuntimeException failed) {
+            throw new IOException(failed);
+        }
     }
 
     /**

@@ -42,6 +42,21 @@ final class LeaderLossTest {
     }
 
     @Test
+    void fiveVotersNeedNoAnswerFromAFollowerThatIsDown() throws Exception {
+        try (TestVoters voters = new TestVoters(dir, 5, TIMINGS, QuorumConfig.Limits.STANDARD)) {
+            voters.startAll();
+            int leader = awaitFollowed(voters);
+            long term = voters.voter(leader).status().term();
+
+            voters.stop(leader == 1 ? 2 : 1);
+            voters.stop(leader);
+
+            MetadataQuorum successor = voters.voter(voters.awaitControllerOtherThan(leader));
+            assertThat(successor.status().term()).isEqualTo(term + 1);
+        }
+    }
+
+    @Test
     void aLeaderWhoseConnectionsBreakStaysAndNoPreVoteIsGranted() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, QuorumConfig.Limits.STANDARD)) {
             voters.startAll();
@@ -86,7 +101,7 @@ final class LeaderLossTest {
         int leader = voters.awaitController();
         TestVoters.await(
                 "all voters to follow " + leader,
-                () -> Stream.of(1, 2, 3)
+                () -> voters.recorders.keySet().stream()
                         .allMatch(id -> voters.voter(id).leader().equals(Optional.of(new BrokerId(leader)))));
         return leader;
     }

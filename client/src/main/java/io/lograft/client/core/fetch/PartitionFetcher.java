@@ -111,6 +111,8 @@ public final class PartitionFetcher {
         leader = now.broker();
         leaderEpoch = now.epoch();
         if (leader != NO_LEADER) {
+            // A new leader may learn of its role a moment after the client, which must not cost a long pause.
+            failures = 0;
             blockedUntilMs = Long.MIN_VALUE;
             if (state == State.READING) {
                 stop(State.WAITING, effects);

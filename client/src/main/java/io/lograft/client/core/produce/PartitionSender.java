@@ -137,6 +137,8 @@ public final class PartitionSender {
         leader = now.broker();
         leaderEpoch = now.epoch();
         if (leader != NO_LEADER) {
+            // A new leader may learn of its role a moment after the client, which must not cost a long pause.
+            failures = 0;
             recall(true);
             blockedUntilMs = Long.MIN_VALUE;
         }

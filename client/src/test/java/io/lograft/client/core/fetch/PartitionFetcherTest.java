@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.client.core.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,21 @@ class PartitionFetcherTest {
         later.on(new ReaderEvent.LeaderIs(2, 6), 0, effects);
 
         assertThat(effects.get(1)).isEqualTo(new ReaderEffect.Assign(2, 100, 6, -1, later.number()));
+    }
+
+    @Test
+    void theFailuresOfALeaderDoNotLengthenThePauseAtItsSuccessor() {
+        PartitionFetcher reader = new PartitionFetcher(null, 0);
+        List<ReaderEffect> effects = new ArrayList<>();
+        reader.on(new ReaderEvent.LeaderIs(1, 5), 0, effects);
+        reader.on(new ReaderEvent.Seek(100, -1), 0, effects);
+        reader.on(new ReaderEvent.StreamBroken(1), 0, effects);
+        reader.on(new ReaderEvent.LeaderIs(2, 6), 1, effects);
+        effects.clear();
+
+        reader.on(new ReaderEvent.StreamBroken(2), 1, effects);
+
+        assertThat(effects).containsExactly(new ReaderEffect.WakeAt(1 + RetryPolicy.REQUESTS.firstMs()));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.lograft.client.core.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.Failure;
+import io.lograft.client.core.RetryPolicy;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
@@ -82,6 +83,23 @@ class PartitionSenderTest {
                 .hasSize(2)
                 .allMatch(half ->
                         BatchHeader.read(ByteBuffer.wrap(half.bytes()), 0).isTransactional());
+    }
+
+    @Test
+    void theFailuresOfALeaderDoNotLengthenThePauseAtItsSuccessor() {
+        start();
+        ProducerBatch batch = sent(add("a")).get(0);
+        for (int failures = 1; failures <= 4; failures++) {
+            refuse(batch, ErrorCode.UNAVAILABLE);
+            nowMs += RetryPolicy.REQUESTS.delayMs(failures);
+            assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(batch);
+        }
+        on(new SenderEvent.LeaderIs(2, 9));
+
+        refuse(batch, ErrorCode.UNAVAILABLE);
+        nowMs += RetryPolicy.REQUESTS.firstMs();
+
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(batch);
     }
 
     @Test
