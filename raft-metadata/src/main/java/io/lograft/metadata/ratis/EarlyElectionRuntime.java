@@ -80,7 +80,8 @@ final class EarlyElectionRuntime implements AutoCloseable {
         if (leader != null && isFollowing(candidacy)) {
             candidacy.otherFollowers().stream()
                     .filter(connecting::add)
-                    .forEach(voter -> Thread.ofVirtual().name("connect-" + voter).start(() -> connect(voter, candidacy)));
+                    .forEach(voter ->
+                            Thread.ofVirtual().name("connect-" + voter).start(() -> connect(voter, candidacy)));
         }
     }
 

@@ -73,7 +73,8 @@ record RaftCandidacy(RaftView raft, RaftPeerId leader, long term) {
         return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(from.toByteString())
                 .setReplyId(to.toByteString())
-                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(raft.group().getGroupId()))
+                .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(raft.group().getGroupId()))
                 .build();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** The election timeout is longer than these tests may take, so every election but the first is an early one. */
 @Timeout(180)
 final class LeaderLossTest {
-    private static final QuorumTimings TIMINGS = new QuorumTimings(600_000, 700_000, 100, 2_000, 60_000, 1_000, 600_000);
+    private static final QuorumTimings TIMINGS =
+            new QuorumTimings(600_000, 700_000, 600_000, 700_000, 60_000, 1_000, 600_000);
+    private static final QuorumTimings FIRST_LEADER =
+            new QuorumTimings(600_000, 700_000, 1_000, 1_500, 60_000, 1_000, 600_000);
 
     @TempDir
     private Path dir;
@@ -25,7 +29,7 @@ final class LeaderLossTest {
     @Test
     void aLeaderThatEndsIsSucceededAtOnceInOneElection() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, QuorumConfig.Limits.STANDARD)) {
-            voters.startAll();
+            start(voters, 3);
             // From the second round on, the successor needs the vote of a voter that was down.
             for (int round = 0; round < 3; round++) {
                 int leader = awaitFollowed(voters);
@@ -44,11 +48,11 @@ final class LeaderLossTest {
     @Test
     void fiveVotersNeedNoAnswerFromAFollowerThatIsDown() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 5, TIMINGS, QuorumConfig.Limits.STANDARD)) {
-            voters.startAll();
+            start(voters, 5);
             int leader = awaitFollowed(voters);
             long term = voters.voter(leader).status().term();
 
-            voters.stop(leader == 1 ? 2 : 1);
+            voters.stop(1);
             voters.stop(leader);
 
             MetadataQuorum successor = voters.voter(voters.awaitControllerOtherThan(leader));
@@ -59,7 +63,7 @@ final class LeaderLossTest {
     @Test
     void aLeaderWhoseConnectionsBreakStaysAndNoPreVoteIsGranted() throws Exception {
         try (TestVoters voters = new TestVoters(dir, 3, TIMINGS, QuorumConfig.Limits.STANDARD)) {
-            voters.startAll();
+            start(voters, 3);
             int leaderId = awaitFollowed(voters);
             MetadataQuorum leader = voters.voter(leaderId);
             long term = leader.status().term();
@@ -83,6 +87,14 @@ final class LeaderLossTest {
             assertThat(leader.isController()).isTrue();
             assertThat(followers).allMatch(follower -> follower.status().term() == term);
         }
+    }
+
+    /** Only the last voter stands in the first election, because a candidate that loses would wait the long timeout. */
+    private static void start(TestVoters voters, int count) throws IOException {
+        for (int id = 1; id < count; id++) {
+            voters.start(id);
+        }
+        voters.start(count, FIRST_LEADER);
     }
 
     private static RaftPeerId peerId(MetadataQuorum voter) {

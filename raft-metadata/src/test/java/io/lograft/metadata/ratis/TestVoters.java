@@ -105,15 +105,23 @@ final class TestVoters implements AutoCloseable {
     }
 
     QuorumConfig config(int id) {
-        return new QuorumConfig(addresses.get(id - 1), addresses, dir(id), "127.0.0.1", timings, limits);
+        return config(id, timings);
+    }
+
+    private QuorumConfig config(int id, QuorumTimings own) {
+        return new QuorumConfig(addresses.get(id - 1), addresses, dir(id), "127.0.0.1", own, limits);
     }
 
     MetadataQuorum start(int id) throws IOException {
+        return start(id, timings);
+    }
+
+    MetadataQuorum start(int id, QuorumTimings own) throws IOException {
         Recorder recorder = new Recorder();
         recorders.put(id, recorder);
         QuorumDirectory directory = QuorumDirectory.open(dir(id), new BrokerId(id));
         MetadataQuorum quorum = MetadataQuorum.start(
-                config(id),
+                config(id, own),
                 directory,
                 directory.formation().orElse(formation),
                 new MetadataQuorum.Listeners(recorder, recorder, recorder.fatal::add));
