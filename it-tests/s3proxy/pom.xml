@@ -35,7 +35,7 @@
           <execution>
             <id>server</id><phase>generate-test-resources</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <outputDirectory>${project.basedir}/../target/s3proxy</outputDirectory>
+              <outputDirectory>${maven.multiModuleProjectDirectory}/target/s3proxy</outputDirectory>
               <includeScope>runtime</includeScope>
               <stripVersion>true</stripVersion>
               <prependGroupId>true</prependGroupId>

@@ -12,7 +12,7 @@ public enum S3Program {
     S3PROXY {
         @Override
         List<String> prepare(Path home, int port) throws IOException {
-            Path jars = Shell.ROOT.resolve("it-tests/target/s3proxy");
+            Path jars = Shell.ROOT.resolve("target/s3proxy");
             if (!Files.isDirectory(jars)) {
                 throw new AssertionError(jars + " is missing; it is made by: mvn package -pl it-tests/s3proxy");
             }

@@ -13,6 +13,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -28,6 +29,8 @@ final class AwsClients {
 
     /** How long a call may take, apart from the time for its bytes. */
     static final Duration CALL_MAX = Duration.ofSeconds(30);
+
+    private static final String NO_FILE = "/dev/null";
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
 
@@ -81,6 +84,10 @@ final class AwsClients {
     }
 
     private static <B extends AwsClientBuilder<B, ?>> B isolated(B builder, String region) {
+        // The SDK parses the files in ~/.aws even for a client that has other profiles, and fails if they are
+        // malformed.
+        System.setProperty(ProfileFileSystemSetting.AWS_CONFIG_FILE.property(), NO_FILE);
+        System.setProperty(ProfileFileSystemSetting.AWS_SHARED_CREDENTIALS_FILE.property(), NO_FILE);
         // Without a mode, AWS_DEFAULTS_MODE=auto would make the SDK ask the instance's metadata service.
         return builder.region(Region.of(region))
                 .defaultsMode(DefaultsMode.STANDARD)

@@ -68,7 +68,9 @@ final class S3Failures {
 
     private static String unanswered(RuntimeException failure, String setting) {
         String advice = "check remote.storage." + setting;
-        if (has(failure, ApiCallTimeoutException.class) || has(failure, SocketTimeoutException.class)) {
+        if (has(failure, ApiCallTimeoutException.class)) {
+            return "the call took too long, and was given up";
+        } else if (has(failure, SocketTimeoutException.class)) {
             return "the store did not answer in time";
         } else if (has(failure, UnknownHostException.class)) {
             return "the host is unknown; " + advice;

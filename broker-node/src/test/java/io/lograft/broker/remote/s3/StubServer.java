@@ -1,0 +1,79 @@
+package io.lograft.broker.remote.s3;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** An HTTP server on loopback that records its requests, and gives the answers that a test has queued. */
+final class StubServer implements AfterEachCallback {
+    /** @param line the method and the target, such as "GET /a?b" */
+    record Seen(String line, Headers headers, String body) {}
+
+    /** What the stub does with one request. */
+    interface Reaction {
+        void to(HttpExchange exchange) throws IOException;
+    }
+
+    final List<Seen> requests = new CopyOnWriteArrayList<>();
+    private final Queue<Reaction> reactions = new ConcurrentLinkedQueue<>();
+    private final HttpServer server;
+
+    StubServer() {
+        try {
+            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.createContext("/", exchange -> reactions.remove().to(exchange));
+        server.start();
+    }
+
+    String address() {
+        return "http://localhost:" + server.getAddress().getPort();
+    }
+
+    /** @param headers names and values in turn */
+    void answers(int status, String body, String... headers) {
+        reacts(exchange -> {
+            requests.add(new Seen(
+                    exchange.getRequestMethod() + " " + exchange.getRequestURI(),
+                    exchange.getRequestHeaders(),
+                    new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)));
+            for (int i = 0; i < headers.length; i += 2) {
+                exchange.getResponseHeaders().add(headers[i], headers[i + 1]);
+            }
+            byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+    }
+
+    void refuses(int status, String code, String message, String... headers) {
+        answers(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>", headers);
+    }
+
+    void reacts(Reaction reaction) {
+        reactions.add(reaction);
+    }
+
+    void stop() {
+        server.stop(0);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        stop();
+    }
+}
