@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A Prometheus that scrapes some brokers every three seconds, with the shipped alerts, which fire at once here. */
-final class Prometheus implements AutoCloseable {
+public final class Prometheus implements AutoCloseable {
     private final String address = "127.0.0.1:" + FreePorts.forBrokers(1);
     private final Process process;
 
@@ -46,7 +46,7 @@ final class Prometheus implements AutoCloseable {
         Eventually.holds(Operator.WAIT, "Prometheus finds " + expression, () -> get(url).contains("\"value\":"));
     }
 
-    static String get(String url) throws IOException {
+    public static String get(String url) throws IOException {
         try (InputStream in = URI.create(url).toURL().openStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }

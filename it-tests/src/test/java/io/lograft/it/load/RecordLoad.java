@@ -214,6 +214,11 @@ public final class RecordLoad implements AutoCloseable {
         return report;
     }
 
+    /** Reads the whole topic from offset 0 with Kafka's consumer; fails unless it has just the acknowledged records. */
+    public void auditByKafka(String address) {
+        KafkaAudit.run(address, topic, ledger);
+    }
+
     /** Reads the whole topic and says what is wrong; records that failed are neither. */
     public Audit.Report auditWithFailures(Lograft reader) {
         return Audit.run(reader, topic, ledger);
