@@ -16,6 +16,8 @@
 #   docker compose -f docker/docker-compose.yml --profile secure up --wait --force-recreate
 #   docker compose -f docker/docker-compose.yml cp certificates:/var/lib/lograft/security .
 #   bin/lograft cluster health --security security
+#
+# "--profile remote-storage" adds SeaweedFS, and the brokers use it for tiered topics from then on.
 
 x-broker: &broker
   image: lograft/broker:${LOGRAFT_VERSION:-latest}
@@ -27,11 +29,18 @@ x-broker: &broker
     nofile: 20000
   depends_on:
     certificates: { condition: service_completed_successfully, required: false }
-  # A profile cannot change the settings of a service, so the certificates that it leaves decide.
+    store: { condition: service_healthy, required: false }
+  # A profile cannot change the settings of a service, so the certificates and keys that it leaves decide.
   entrypoint:
     - sh
     - -c
-    - if [ -d security ]; then export LOGRAFT_SECURITY_DIR=security; else export LOGRAFT_SECURITY_MODE=$${LOGRAFT_SECURITY_MODE:-open}; fi; exec lograft "$$@"
+    - |
+      if [ -d security ]; then export LOGRAFT_SECURITY_DIR=security; else export LOGRAFT_SECURITY_MODE=$${LOGRAFT_SECURITY_MODE:-open}; fi
+      if [ -f /keys/store ]; then
+        export LOGRAFT_REMOTE_STORAGE_URL=s3://history LOGRAFT_REMOTE_STORAGE_ENDPOINT=http://store:8333
+        export LOGRAFT_REMOTE_STORAGE_CREDENTIALS=file:/keys/store
+      fi
+      exec lograft "$$@"
     - lograft
   command: [broker, start]
 
@@ -59,7 +68,7 @@ services:
       - "${BROKER_1_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7400}:7400"
       - "${BROKER_1_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7402}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_KAFKA_PORT:-9092}:19092"
-    volumes: ["broker-1:/var/lib/lograft"]
+    volumes: ["broker-1:/var/lib/lograft", "keys:/keys:ro"]
   broker-2:
     <<: *broker
     hostname: broker-2
@@ -72,7 +81,7 @@ services:
       - "${BROKER_2_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7410}:7400"
       - "${BROKER_2_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7412}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_KAFKA_PORT:-9093}:19092"
-    volumes: ["broker-2:/var/lib/lograft"]
+    volumes: ["broker-2:/var/lib/lograft", "keys:/keys:ro"]
   broker-3:
     <<: *broker
     hostname: broker-3
@@ -85,7 +94,7 @@ services:
       - "${BROKER_3_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7420}:7400"
       - "${BROKER_3_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7422}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_KAFKA_PORT:-9094}:19092"
-    volumes: ["broker-3:/var/lib/lograft"]
+    volumes: ["broker-3:/var/lib/lograft", "keys:/keys:ro"]
 
   # Makes the authority once, and gives each broker its own files alone.
   certificates:
@@ -109,6 +118,30 @@ services:
           chown 10001:10001 /$$id /$$id/security /$$id/security/*
         done
     volumes: ["certificates:/var/lib/lograft", "broker-1:/1", "broker-2:/2", "broker-3:/3"]
+
+  # A store with S3's interface. It makes its keys at the first start, and publishes no port.
+  store:
+    profiles: [remote-storage]
+    image: ${STORE_IMAGE:-chrislusf/seaweedfs:4.18}
+    restart: unless-stopped
+    user: root
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        [ -s /keys/store ] || echo "lograft:$$(od -An -N24 -tx1 /dev/urandom | tr -d ' \n')" > /keys/store
+        export AWS_ACCESS_KEY_ID=lograft AWS_SECRET_ACCESS_KEY="$$(cut -d : -f 2 /keys/store)"
+        exec weed server -dir=/data -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false \
+          -master.volumeSizeLimitMB=1024 -volume.max=0 -filer -s3 -s3.ip.bind=0.0.0.0 -s3.port.iceberg=0
+    # Healthy once the bucket exists. The check creates it, as only a running server can.
+    healthcheck:
+      test: >-
+        echo s3.bucket.list | weed shell -master=127.0.0.1:9333 | grep -q history
+        || { echo s3.bucket.create -name history | weed shell -master=127.0.0.1:9333; false; }
+      interval: 5s
+      timeout: 20s
+      retries: 24
+    volumes: ["store:/data", "keys:/keys"]
 
   prometheus:
     profiles: [monitoring]
@@ -143,5 +176,7 @@ volumes:
   broker-2:
   broker-3:
   certificates:
+  keys:
+  store:
   prometheus:
   grafana:

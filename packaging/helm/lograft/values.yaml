@@ -43,6 +43,21 @@ storage:
   # Default: the cluster's default class.
   className: ""
 
+# A bucket for tiered topics. docs/operations/remote-storage.md says which rights it needs.
+remoteStorage:
+  # Such as s3://history/lograft. Default: no remote storage.
+  url: ""
+  # Amazon S3 needs the region, and another store its address.
+  region: ""
+  endpoint: ""
+  # Set one of the next three.
+  # The name of a secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A change needs no restart.
+  secret: ""
+  # A role in AWS that trusts the brokers' service account. The brokers assume it with a web identity.
+  roleArn: ""
+  # Another source: container (EKS Pod Identity), instance, environment or web-identity (both with your own extraEnv).
+  credentials: ""
+
 # The page cache counts towards the memory limit, and serves the consumers. So be generous.
 resources:
   requests: {cpu: 500m, memory: 2Gi}

@@ -15,6 +15,18 @@ advertised.listeners=kafka://{{ $host }}:{{ $ports.kafka }}
 {{- if $.Values.external.enabled -}}
 ,kafka://{{ include "lograft.externalHost" . }}:{{ include "lograft.externalPort" . }}
 {{- end }}
+{{- with $.Values.remoteStorage }}
+{{- if .url }}
+remote.storage.url={{ .url }}
+{{- with .endpoint }}
+remote.storage.endpoint={{ . }}
+{{- end }}
+{{- with .region }}
+remote.storage.region={{ . }}
+{{- end }}
+remote.storage.credentials={{ if .secret }}file:/etc/lograft/remote-storage{{ else }}{{ .credentials | default "web-identity" }}{{ end }}
+{{- end }}
+{{- end }}
 {{- range $key, $value := $.Values.settings }}
 {{- /* Helm reads every number as a float, and would print 604800000 as 6.048e+08. */}}
 {{ $key }}={{ kindIs "string" $value | ternary $value (toJson $value) | trim | replace "\\" "\\\\" | replace "\n" "\\n" }}
@@ -33,6 +45,22 @@ advertised.listeners=kafka://{{ $host }}:{{ $ports.kafka }}
   "log.dirs" "set storage" "log.dir" "set storage" "metadata.dir" "set storage" "metadata.log.dir" "set storage"
   "security.mode" "set the value security.mode" "security.dir" "set the value security.mode"
   "broker.rack" "set racks.nodeLabel" -}}
+{{- with .Values.remoteStorage -}}
+{{- $sources := list .secret .roleArn .credentials | compact -}}
+{{- if .url -}}
+{{- range list "url" "endpoint" "region" "credentials" -}}
+{{- $_ := set $owners (print "remote.storage." .) "set remoteStorage" -}}
+{{- end -}}
+{{- if ne (len $sources) 1 -}}
+{{- fail "remoteStorage.url needs exactly one of remoteStorage.secret, remoteStorage.roleArn and remoteStorage.credentials" -}}
+{{- end -}}
+{{- if not (or .region .endpoint) -}}
+{{- fail "remoteStorage.url needs remoteStorage.region for Amazon S3, or remoteStorage.endpoint for another store" -}}
+{{- end -}}
+{{- else if or $sources .region .endpoint -}}
+{{- fail "the values of remoteStorage have no effect without remoteStorage.url" -}}
+{{- end -}}
+{{- end -}}
 {{- range $key, $_ := .Values.settings -}}
 {{- with get $owners $key -}}
 {{- fail (printf "the chart sets %s itself, so remove it from settings; %s" $key .) -}}

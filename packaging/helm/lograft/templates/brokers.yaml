@@ -1,6 +1,7 @@
 {{- $name := include "lograft.name" . -}}
 {{- $hasTls := include "lograft.hasTls" . -}}
 {{- $ports := .Values.ports -}}
+{{- $remote := .Values.remoteStorage | default dict -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -97,6 +98,10 @@ spec:
             - {name: LOGRAFT_SECURITY, value: /etc/lograft/pod/security}
             - {name: LOGRAFT_SECURITY_DIR, value: /etc/lograft/pod/security}
             {{- end }}
+            {{- with $remote.roleArn }}
+            - {name: AWS_ROLE_ARN, value: {{ quote . }}}
+            - {name: AWS_WEB_IDENTITY_TOKEN_FILE, value: /etc/lograft/remote-storage/token}
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -134,6 +139,9 @@ spec:
             {{- if $hasTls }}
             - {name: certificates, mountPath: /etc/lograft/certificates, readOnly: true}
             {{- end }}
+            {{- if or $remote.secret $remote.roleArn }}
+            - {name: remote-storage, mountPath: /etc/lograft/remote-storage, readOnly: true}
+            {{- end }}
             {{- range $index, $secret := .Values.extraSecrets }}
             - {name: secret-{{ $index }}, mountPath: /etc/lograft/secrets/{{ $secret }}, readOnly: true}
             {{- end }}
@@ -148,6 +156,15 @@ spec:
         {{- include "lograft.accountVolume" . | nindent 8 }}
         {{- if $hasTls }}
         - {name: certificates, secret: {secretName: {{ $name }}-brokers, defaultMode: 288}}
+        {{- end }}
+        {{- if $remote.secret }}
+        - {name: remote-storage, secret: {secretName: {{ quote $remote.secret }}, defaultMode: 288}}
+        {{- else if $remote.roleArn }}
+        # Only AWS accepts this token, so the broker still cannot talk to Kubernetes.
+        - name: remote-storage
+          projected:
+            sources:
+              - serviceAccountToken: {path: token, audience: sts.amazonaws.com}
         {{- end }}
         {{- range $index, $secret := .Values.extraSecrets }}
         - {name: secret-{{ $index }}, secret: {secretName: {{ quote $secret }}, defaultMode: 288}}

@@ -7,6 +7,7 @@ import io.lograft.cli.Patience;
 import io.lograft.cli.broker.BrokerLauncher;
 import io.lograft.cli.security.SecurityDirectory;
 import io.lograft.client.Credentials;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -311,24 +312,31 @@ public final class LocalCluster {
         }
     }
 
-    /** Gives all brokers a directory as their remote storage, for good. */
-    public void useRemoteStorage(Path directory) throws IOException {
-        String url = "file://" + directory.toAbsolutePath().normalize();
-        Optional<String> present = layout.remoteStorageUrl();
-        if (present.isPresent() && !present.get().equals(url)) {
+    /** Gives all brokers these settings of remote storage. The URL is for good; the others may change while they are stopped. */
+    public void useRemoteStorage(Map<String, String> settings) throws IOException {
+        Map<String, String> present = layout.remoteStorage();
+        String url = settings.get(SettingTable.REMOTE_URL.key());
+        String presentUrl = present.getOrDefault(SettingTable.REMOTE_URL.key(), url);
+        if (!presentUrl.equals(url)) {
             throw new CliFailure(
                     "INVALID_CONFIG",
-                    "the cluster in " + layout.directory() + " has its remote storage at " + present.get());
+                    "the cluster in " + layout.directory() + " has its remote storage at " + presentUrl);
         }
-        if (present.isEmpty() && status().stream().anyMatch(broker -> broker.state() != BrokerState.STOPPED)) {
+        if (!present.equals(settings) && status().stream().anyMatch(broker -> broker.state() != BrokerState.STOPPED)) {
             throw new CliFailure(
                     "INVALID_CONFIG",
                     "the cluster in " + layout.directory()
-                            + " is running without remote storage; run \"lograft local stop\" first");
+                            + " is running without these settings of remote storage; run \"lograft local stop\" first");
         }
-        Files.createDirectories(directory);
+        if (url.startsWith(RemoteStorageOptions.DIRECTORY)) {
+            Files.createDirectories(Path.of(url.substring(RemoteStorageOptions.DIRECTORY.length())));
+        }
         Files.createDirectories(layout.directory());
-        Files.writeString(layout.remoteStorageFile(), url);
+        Files.write(
+                layout.remoteStorageFile(),
+                settings.entrySet().stream()
+                        .map(setting -> setting.getKey() + "=" + setting.getValue())
+                        .toList());
     }
 
     private void launch(int brokerId) throws IOException {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
@@ -81,16 +82,13 @@ public final class LocalCommand implements Callable<Integer> {
                             description =
                                     "Turn on TLS, users and ACLs permanently. The certificates are created in DIR/security.")
                     boolean isSecure,
-            @Option(
-                            names = "--remote-storage",
-                            paramLabel = "DIR",
-                            description = "Use this directory as remote storage, from now on. It is created if needed.")
-                    Path remoteStorage)
+            @Mixin RemoteStorageOptions remoteStorage)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         if (brokers != null && brokers == 0) {
             throw new CliFailure("INVALID_CONFIG", "0 brokers are not in 1.." + LocalLayout.BROKERS_MAX);
         }
+        Map<String, String> remoteSettings = remoteStorage.settings();
         LocalCluster cluster = LocalCluster.openOrCreate(
                 place.directory,
                 brokers == null ? 0 : brokers,
@@ -99,8 +97,8 @@ public final class LocalCommand implements Callable<Integer> {
         if (isSecure) {
             cluster.secure();
         }
-        if (remoteStorage != null) {
-            cluster.useRemoteStorage(remoteStorage);
+        if (!remoteSettings.isEmpty()) {
+            cluster.useRemoteStorage(remoteSettings);
         }
         List<Integer> started = cluster.start(TIMEOUT);
         double seconds = (System.nanoTime() - start) / 1e9;

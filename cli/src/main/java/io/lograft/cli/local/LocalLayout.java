@@ -53,16 +53,20 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         return new SecurityDirectory(directory.resolve("security"));
     }
 
-    /** File with the URL of the remote storage, if the cluster has one. */
+    /** File with a line KEY=VALUE for each setting of remote storage, if the cluster has one. */
     Path remoteStorageFile() {
-        return directory.resolve("remote-storage.url");
+        return directory.resolve("remote-storage.settings");
     }
 
-    Optional<String> remoteStorageUrl() {
+    Map<String, String> remoteStorage() {
         try {
-            return Optional.of(Files.readString(remoteStorageFile()));
+            return Files.readAllLines(remoteStorageFile()).stream()
+                    .map(line -> line.split("=", 2))
+                    .filter(pair -> pair.length == 2)
+                    .collect(Collectors.toMap(
+                            pair -> pair[0], pair -> pair[1], (first, last) -> last, LinkedHashMap::new));
         } catch (NoSuchFileException none) {
-            return Optional.empty();
+            return Map.of();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -118,7 +122,7 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         config.put("metadata.voters", voters());
         config.put("metadata.dir", home(brokerId).resolve("metadata").toString());
         config.put("log.dirs", home(brokerId).resolve("log").toString());
-        remoteStorageUrl().ifPresent(url -> config.put("remote.storage.url", url));
+        config.putAll(remoteStorage());
         if (security().exists()) {
             config.put("security.dir", security().broker(brokerId).toString());
             config.put(

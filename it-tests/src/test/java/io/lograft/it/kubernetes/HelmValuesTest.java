@@ -34,6 +34,12 @@ class HelmValuesTest {
             {ports: {http: 7400}}                                      | a number of its own
             {external: {enabled: true}}                                | needs external.bootstrapHost
             {external: {enabled: true, bootstrapHost: a, brokerHost: b}} | must contain {id}
+            {remoteStorage: {url: history}}                            | url
+            {remoteStorage: {secret: s3}}                              | no effect without remoteStorage.url
+            {remoteStorage: {url: "s3://h", region: r}}                | exactly one of remoteStorage.secret
+            {remoteStorage: {url: "s3://h", region: r, secret: s3, credentials: instance}} | exactly one of
+            {remoteStorage: {url: "s3://h", secret: s3}}               | needs remoteStorage.region
+            {remoteStorage: {url: "s3://h", region: r, secret: s3}, settings: {remote.storage.region: q}} | sets remote.storage.region itself
             """)
     void wrongValuesAreRefusedByName(String values, String reason) throws Exception {
         Shell.Result result = render(values);
@@ -59,6 +65,33 @@ class HelmValuesTest {
                         "log.retention.bytes=10000000000\n",
                         "auto.create.topics.enable=false\n",
                         "^CN=(\\\\w+)$/$1/\n");
+    }
+
+    @Test
+    void theKeysOfABucketAreMountedFromTheirSecret() throws Exception {
+        assertThat(render("remoteStorage: {url: 's3://history/shop', endpoint: 'http://store:8333', secret: keys}")
+                        .orFail())
+                .contains(
+                        "remote.storage.url=s3://history/shop\n",
+                        "remote.storage.endpoint=http://store:8333\n",
+                        "remote.storage.credentials=file:/etc/lograft/remote-storage\n",
+                        "{name: remote-storage, mountPath: /etc/lograft/remote-storage,",
+                        "{name: remote-storage, secret: {secretName: \"keys\"")
+                .doesNotContain("remote.storage.region", "AWS_");
+    }
+
+    @Test
+    void aRoleIsAssumedWithATokenOfTheServiceAccount() throws Exception {
+        assertThat(render(
+                                "remoteStorage: {url: 's3://history', region: eu-west-1, roleArn: 'arn:aws:iam::1:role/logs'}")
+                        .orFail())
+                .contains(
+                        "remote.storage.region=eu-west-1\n",
+                        "remote.storage.credentials=web-identity\n",
+                        "{name: AWS_ROLE_ARN, value: \"arn:aws:iam::1:role/logs\"}",
+                        "{name: AWS_WEB_IDENTITY_TOKEN_FILE, value: /etc/lograft/remote-storage/token}",
+                        "{name: remote-storage, mountPath: /etc/lograft/remote-storage,",
+                        "serviceAccountToken: {path: token, audience: sts.amazonaws.com}");
     }
 
     @Test
