@@ -88,6 +88,8 @@ abstract class TieredFaults {
                 lead(0, moved);
                 lead(1, killed);
 
+                operator.runs("storage check");
+                operator.runs("storage verify");
                 load.audit(cluster);
                 load.auditByKafka(brokers.kafkaBootstrap());
             }
