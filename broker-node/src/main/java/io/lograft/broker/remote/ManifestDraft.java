@@ -16,7 +16,7 @@ final class ManifestDraft {
     private final List<RemoteObject> entries = new ArrayList<>();
     private final List<EpochStart> epochs = new ArrayList<>();
     private final boolean isBackup;
-    private final long tombstonesNeededFrom;
+    private long tombstonesNeededFrom;
     private long startOffset;
     private long endOffset;
     private long uploadedMs;
@@ -30,11 +30,15 @@ final class ManifestDraft {
     }
 
     ManifestDraft(Manifest present) {
-        this(present.extent().isBackup(), present.extent().startOffset(), present.tombstonesNeededFrom());
-        entries.addAll(present.entries());
-        epochs.addAll(present.extent().epochs());
-        endOffset = present.extent().endOffset();
-        uploadedMs = present.extent().uploadedMs();
+        this(present.extent(), present.tombstonesNeededFrom(), present.entries());
+    }
+
+    ManifestDraft(RemoteExtent extent, long tombstonesNeededFrom, List<RemoteObject> entries) {
+        this(extent.isBackup(), extent.startOffset(), tombstonesNeededFrom);
+        this.entries.addAll(entries);
+        epochs.addAll(extent.epochs());
+        endOffset = extent.endOffset();
+        uploadedMs = extent.uploadedMs();
     }
 
     boolean isBackup() {
@@ -56,6 +60,11 @@ final class ManifestDraft {
     /** True if compaction may have removed a tombstone at or above the offset whose key has a value in these objects. */
     boolean mayMissTombstone(long offset, LocalLog log) {
         return isBackup && log.compaction().tombstonesGoneBelow() > Math.max(offset, tombstonesNeededFrom);
+    }
+
+    /** The next records come from this log, which may be less compacted than that of an earlier leader. */
+    void continueFrom(LocalLog log) {
+        tombstonesNeededFrom = Math.min(tombstonesNeededFrom, log.tombstonesAppliedBelow());
     }
 
     void append(RemoteObject object, List<EpochStart> ofObject) {

@@ -3,14 +3,23 @@ package io.lograft.broker.remote;
 import io.lograft.broker.remote.format.Manifest;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.RemoteExtent;
 import java.util.List;
 import java.util.Optional;
 
 /** What a {@link RemoteLog} has its shell do. It asks for one at a time, and each is answered by one event. */
 public sealed interface RemoteEffect {
+    /** True if it reads the manifest or its pages, and nothing else. */
+    default boolean readsManifest() {
+        return this instanceof LoadManifest || this instanceof LoadPage || this instanceof ListKeys;
+    }
+
     record LoadManifest(String key) implements RemoteEffect {}
 
     record LoadPage(RemoteObject page) implements RemoteEffect {}
+
+    /** Looks among the partition's keys for objects that have all offsets of an extent. */
+    record FindObjects(String prefix, RemoteExtent extent) implements RemoteEffect {}
 
     /**
      * Stores the batches from an offset as one object.

@@ -16,6 +16,9 @@ public sealed interface RemoteEvent {
 
     record PageLoaded(List<RemoteObject> objects) implements RemoteEvent {}
 
+    /** The entries of a manifest that replaces a lost one. */
+    record ObjectsFound(List<RemoteObject> entries) implements RemoteEvent {}
+
     /** {@code epochs}: of the object's batches. */
     record Uploaded(RemoteObject object, List<EpochStart> epochs) implements RemoteEvent {}
 
@@ -32,4 +35,7 @@ public sealed interface RemoteEvent {
 
     /** The effect may have taken place, may take place later, or not at all. */
     record Failed() implements RemoteEvent {}
+
+    /** The effect has failed, because the store lacks something that it has to read, or has it damaged. */
+    record Lost() implements RemoteEvent {}
 }

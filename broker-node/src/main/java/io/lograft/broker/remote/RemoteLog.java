@@ -8,6 +8,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
  */
 public final class RemoteLog {
     private static final long PAUSE_MS_MAX = 15_000;
+    private static final long SEARCH_PAUSE_MS_MAX = 3_600_000;
 
     /**
      * A new pointer on its way to the quorum.
@@ -40,12 +42,15 @@ public final class RemoteLog {
     private final Sweeper sweeper;
     private final RetryPause pause = new RetryPause(PAUSE_MS_MAX);
 
+    /** A search for the objects of a lost manifest opens many of them, so it is repeated seldom. */
+    private final RetryPause searchPause = new RetryPause(SEARCH_PAUSE_MS_MAX);
+
     private RemoteLogRecord pointer;
 
     /** The one that the pointer names; null if it names none, or until it is loaded. */
     private Manifest manifest;
 
-    /** Null unless objects are being uploaded, or a page is being unfolded. */
+    /** Null unless objects are being uploaded, a page is being unfolded, or a lost manifest is being replaced. */
     private ManifestDraft draft;
 
     /** The draft is complete once it ends here or later; 0 for one that uploads nothing. */
@@ -55,6 +60,12 @@ public final class RemoteLog {
     private Change change;
 
     private boolean isChangeStored;
+
+    /** The last step has failed, and expiry has not been considered since. */
+    private boolean hasFailed;
+
+    /** The manifest or one of its pages is missing or damaged, and is to be replaced. */
+    private boolean isManifestLost;
 
     /** The effect that is not answered yet, or null. */
     private RemoteEffect running;
@@ -114,13 +125,14 @@ public final class RemoteLog {
             discardDropped(next, nowMs);
             manifest = next;
         } else {
-            // A restore has set the pointer.
+            // A restore has set the pointer, or the quorum has when uploads were turned off.
             manifest = null;
             sweeper.forget(nowMs);
         }
         pointer = committed;
         change = null;
         draft = null;
+        isManifestLost = false;
         isRunningVoid = running != null;
         pause.succeeded();
     }
@@ -158,7 +170,7 @@ public final class RemoteLog {
     // ---- decisions
 
     private Optional<RemoteEffect> cleanUp(long nowMs) {
-        boolean isSettled = change == null && draft == null && !needsManifest();
+        boolean isSettled = change == null && draft == null && !needsManifest() && !isManifestLost;
         return isSettled && sweeper.isSweepDue(nowMs)
                 ? Optional.of(new RemoteEffect.ListKeys(keys.prefix(), entries()))
                 : sweeper.deletion(nowMs);
@@ -175,35 +187,52 @@ public final class RemoteLog {
         if (change != null && isChangeStored) {
             return Optional.of(new RemoteEffect.Commit(change.pointer()));
         }
-        if (policy.givesUp()) {
-            // This needs no store, so it also frees a topic from one that is lost.
-            draft = null;
-            change = new Change(
-                    new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", RemoteExtent.NONE),
-                    Optional.empty());
-            isChangeStored = true;
-            return Optional.of(new RemoteEffect.Commit(change.pointer()));
+        if (policy.givesUp() || (isManifestLost && pointer.extent().isBackup())) {
+            return Optional.of(dropAllObjects(RemoteExtent.NONE));
         }
         if (!pointer.hasManifest() && !policy.copies()) {
             // The replica has its ordinary retention again, and a first commit would bring deleted records back.
             abandon(nowMs);
             return Optional.empty();
         }
+        OptionalLong start = hasFailed ? policy.startBeyondAllObjects() : OptionalLong.empty();
+        hasFailed = false;
+        if (start.isPresent()) {
+            return Optional.of(dropAllObjects(RemoteExtent.emptyAt(start.getAsLong())));
+        }
         if (change != null) {
             return change.manifest().map(RemoteEffect.class::cast);
         }
-        if (needsManifest()) {
-            return Optional.of(new RemoteEffect.LoadManifest(pointer.manifestKey()));
+        if (draft != null) {
+            return continueDraft(policy, nowMs);
         }
-        return draft == null ? begin(policy, nowMs) : continueDraft(policy, nowMs);
+        if (isManifestLost) {
+            isManifestLost = false;
+            manifest = null;
+            sweeper.forget(nowMs);
+            return Optional.of(new RemoteEffect.FindObjects(keys.prefix(), pointer.extent()));
+        }
+        return needsManifest()
+                ? Optional.of(new RemoteEffect.LoadManifest(pointer.manifestKey()))
+                : begin(policy, nowMs);
+    }
+
+    /** This needs no store, so it also frees a partition from one that is down or lost. */
+    private RemoteEffect dropAllObjects(RemoteExtent left) {
+        draft = null;
+        change = new Change(new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", left), Optional.empty());
+        isChangeStored = true;
+        return new RemoteEffect.Commit(change.pointer());
     }
 
     private Optional<RemoteEffect> begin(RemotePolicy policy, long nowMs) {
         LocalLog log = policy.look().log();
         ManifestDraft present = pointer.extent().hasRecords() ? new ManifestDraft(manifest) : emptyDraft(policy);
-        boolean hasOtherTopic =
-                manifest != null && !manifest.topic().equals(policy.look().topic());
-        if (hasOtherTopic || policy.startOffset(present) > present.startOffset()) {
+        // A start that was committed without the store has to reach the bucket too, for a restore.
+        boolean isBucketOutdated = manifest == null
+                ? pointer.extent().startOffset() > 0
+                : !manifest.topic().equals(policy.look().topic());
+        if (isBucketOutdated || policy.startOffset(present) > present.startOffset()) {
             return Optional.of(propose(present, policy, nowMs));
         }
         if (!entries().isEmpty() && entries().getFirst().isPage()) {
@@ -214,6 +243,7 @@ public final class RemoteLog {
             draftEndOffset = log.stableOffset();
         } else if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
             draft = present;
+            draft.continueFrom(log);
             draftEndOffset = present.endOffset() + 1;
             overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
         } else {
@@ -298,6 +328,12 @@ public final class RemoteLog {
                 draft.unfold(loaded.objects());
                 draftEndOffset = 0;
             }
+            case RemoteEvent.ObjectsFound found -> {
+                draft = new ManifestDraft(pointer.extent(), 0, found.entries());
+                draftEndOffset = 0;
+                searchPause.succeeded();
+                sweeper.sweepSoon(nowMs);
+            }
             case RemoteEvent.Uploaded uploaded -> draft.append(uploaded.object(), uploaded.epochs());
             case RemoteEvent.KeysListed listed -> {
                 Set<String> named = keysOf(listed.objects());
@@ -312,6 +348,13 @@ public final class RemoteLog {
                 }
             }
             case RemoteEvent.Failed failed -> failed(effect, nowMs);
+            case RemoteEvent.Lost lost -> {
+                failed(effect, nowMs);
+                if (effect instanceof RemoteEffect.FindObjects) {
+                    searchPause.failed(nowMs);
+                }
+                isManifestLost = effect.readsManifest() && searchPause.isOver(nowMs);
+            }
             case RemoteEvent.Looked look -> throw new IllegalArgumentException("a look is no answer");
         }
     }
@@ -323,6 +366,7 @@ public final class RemoteLog {
             return;
         }
         pause.failed(nowMs);
+        hasFailed = !(effect instanceof RemoteEffect.Commit);
         if (effect instanceof RemoteEffect.Upload) {
             abandon(nowMs);
         }

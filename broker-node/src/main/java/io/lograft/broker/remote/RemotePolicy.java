@@ -3,7 +3,6 @@ package io.lograft.broker.remote;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.retention.RetentionPolicy;
-import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,7 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
     /** True if the partition is to give up its manifest. The local log must have taken over the start by then. */
     boolean givesUp() {
         boolean isSpent = !extent().hasRecords() && (!copies() || extent().isBackup() != wantsBackup());
-        return look.pointer().hasManifest()
+        return (look.pointer().hasManifest() || extent().endOffset() > 0)
                 && (isSpent || log().tier().mode() == TierConfig.Mode.DISCARD)
                 && log().startOffset() >= Math.min(extent().startOffset(), log().highWatermark());
     }
@@ -73,30 +72,46 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
         if (draft.isBackup()) {
             return log().startOffset();
         }
+        List<RetainedSegment> objects = draft.entries().stream()
+                .map(entry -> new RetainedSegment(
+                        entry.baseOffset(),
+                        entry.nextOffset(),
+                        entry.sizeBytes(),
+                        entry.maxTimestampMs(),
+                        entry.uploadedMs()))
+                .toList();
+        return Math.max(log().wantedStartOffset(), retainedFrom(objects, draft.endOffset()));
+    }
+
+    /** A later start, if retention takes all that is uploaded. The pointer tells that without the manifest. */
+    OptionalLong startBeyondAllObjects() {
+        RemoteExtent all = extent();
+        if (all.isBackup() || wantsBackup()) {
+            return OptionalLong.empty();
+        }
+        RetainedSegment objects = new RetainedSegment(
+                all.startOffset(), all.endOffset(), all.sizeBytes(), all.maxTimestampMs(), all.uploadedMs());
+        long start = retainedFrom(all.hasRecords() ? List.of(objects) : List.of(), all.endOffset());
+        boolean isBeyond =
+                all.hasRecords() ? start >= all.endOffset() : start > Math.max(all.endOffset(), log().startOffset());
+        return isBeyond ? OptionalLong.of(start) : OptionalLong.empty();
+    }
+
+    private long retainedFrom(List<RetainedSegment> objects, long end) {
         if (!log().cleanup().deletes()) {
-            return log().wantedStartOffset();
+            return 0;
         }
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(look.wallMs()) : OptionalLong.empty();
-        return Math.max(
-                log().wantedStartOffset(),
-                RetentionPolicy.logStart(wholeLog(draft), log().cleanup().retention(), log().highWatermark(), wallMs));
+        return RetentionPolicy.logStart(
+                wholeLog(objects, end), log().cleanup().retention(), log().highWatermark(), wallMs);
     }
 
     /**
      * The objects, and then the local segments beyond them. The segment that the last object ends in counts no bytes.
      * So no byte counts twice, and nothing within {@code retention.bytes} is deleted.
      */
-    private List<RetainedSegment> wholeLog(ManifestDraft draft) {
-        List<RetainedSegment> whole = new ArrayList<>();
-        for (RemoteObject entry : draft.entries()) {
-            whole.add(new RetainedSegment(
-                    entry.baseOffset(),
-                    entry.nextOffset(),
-                    entry.sizeBytes(),
-                    entry.maxTimestampMs(),
-                    entry.uploadedMs()));
-        }
-        long end = draft.endOffset();
+    private List<RetainedSegment> wholeLog(List<RetainedSegment> objects, long end) {
+        List<RetainedSegment> whole = new ArrayList<>(objects);
         for (RetainedSegment local : log().segments()) {
             if (local.baseOffset() >= end || (local.nextOffset() > end && whole.isEmpty())) {
                 whole.add(local);

@@ -67,6 +67,21 @@ final class CompactedBackupTest {
     }
 
     @Test
+    void aRefillBringsNoDeletedRecordsBack() throws IOException {
+        broker.write(50);
+        broker.pass(3_000);
+        broker.store.refuses = call -> true;
+        broker.loseDisk();
+        // As if a power cut had left the log's start, which a deletion had raised, and none of its records.
+        broker.log().startOver(20, 0, List.of());
+        broker.store.refuses = call -> false;
+        broker.pass(8_000);
+
+        assertThat(broker.log().logStartOffset()).isEqualTo(20);
+        assertThat(broker.readFrom(20)).isEqualTo(range(20, 50));
+    }
+
+    @Test
     void theBackupStaysWithinTwiceTheCompactedLog() throws IOException {
         for (int round = 0; round < 4; round++) {
             broker.write(60);

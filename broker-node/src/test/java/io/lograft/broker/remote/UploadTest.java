@@ -173,6 +173,58 @@ final class UploadTest {
     }
 
     @Test
+    void recordsBeyondTheWholeRetentionLeaveTheDiskWhileTheStoreIsDown() {
+        upload(30);
+        retainBytes(10_000);
+        broker.store.refuses = call -> true;
+        broker.write(60);
+        broker.pass(30_000);
+        assertThat(broker.offset(new Position.Earliest())).isZero();
+
+        broker.write(200);
+        broker.pass(30_000);
+        long start = broker.offset(new Position.Earliest());
+        assertThat(broker.log().sizeBytes()).isBetween(10_000L, 11_200L);
+        assertThat(broker.readFrom(start)).isEqualTo(range(start, 290));
+        assertThat(broker.open(0).refusal().orElseThrow().code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+
+        broker.store.refuses = call -> false;
+        broker.assertSwept();
+        assertThat(broker.readFrom(start)).isEqualTo(range(start, 290));
+    }
+
+    @Test
+    void aPartitionThatExpiresWhileTheStoreIsDownKeepsItsOffsets() {
+        upload(30);
+        broker.store.refuses = call -> true;
+        broker.write(20);
+        broker.cleanUpBy(new CleanupConfig(true, false, new RetentionConfig(20_000, -1), CompactionConfig.DEFAULTS));
+        broker.pass(60_000);
+        assertThat(broker.log().logStartOffset()).isEqualTo(50);
+
+        broker.loseDisk();
+        broker.store.refuses = call -> false;
+        broker.assertSwept();
+        assertThat(broker.log().logEndOffset()).isEqualTo(50);
+        assertThat(broker.manifest().extent().startOffset()).isEqualTo(50);
+    }
+
+    @Test
+    void aLateFirstCommitBringsNoRecordsBackThatWereDeletedWhileUploadsWereOff() {
+        List<MetadataCommand> late = new ArrayList<>();
+        broker.dropsCommand = late::add;
+        upload(30);
+        broker.alter("remote.storage.enable=false");
+        assertThat(broker.deleteRecords(25).code()).isEqualTo(ErrorCode.NONE);
+        broker.alter("remote.storage.enable=true");
+
+        broker.submit(late.getFirst());
+        broker.dropsCommand = command -> false;
+        broker.assertSwept();
+        assertThat(broker.offset(new Position.Earliest())).isEqualTo(25);
+    }
+
+    @Test
     void uploadsGoOnWithoutTheRightToDelete() {
         broker.store.refuses = call -> call.startsWith("delete");
         upload(50);

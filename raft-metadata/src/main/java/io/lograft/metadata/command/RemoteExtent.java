@@ -31,6 +31,11 @@ public record RemoteExtent(
         epochs = List.copyOf(epochs);
     }
 
+    /** Of a tiered partition whose uploaded records have all expired, and which starts at an offset. */
+    public static RemoteExtent emptyAt(long offset) {
+        return new RemoteExtent(false, offset, offset, 0, -1, 0, List.of());
+    }
+
     public boolean hasRecords() {
         return startOffset < endOffset;
     }

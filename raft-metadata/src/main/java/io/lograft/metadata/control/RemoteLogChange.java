@@ -12,6 +12,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +49,7 @@ final class RemoteLogChange {
         }
         RemoteExtent before = present.extent();
         RemoteExtent after = proposed.extent();
-        boolean goesBack = proposed.hasManifest()
+        boolean goesBack = (proposed.hasManifest() || !after.equals(RemoteExtent.NONE))
                 && (after.startOffset() < before.startOffset() || after.endOffset() < before.endOffset());
         if (goesBack
                 || after.startOffset() > after.endOffset()
@@ -56,6 +57,26 @@ final class RemoteLogChange {
             return Optional.of(refusal.of(ErrorCode.INVALID_REQUEST, after + " cannot follow " + before));
         }
         return Optional.empty();
+    }
+
+    /**
+     * A partition without a manifest has its ordinary retention again as soon as uploads are turned off. A new generation
+     * refuses a first commit that is still on its way, which could bring deleted records back.
+     */
+    static List<RemoteLogRecord> fences(ClusterImage image, TopicImage before, TopicImage after) {
+        if (!uploads(before) || uploads(after)) {
+            return List.of();
+        }
+        return before.partitions().stream()
+                .map(partition -> image.remote().log(new PartitionId(before.id(), partition.partition())))
+                .filter(log -> !log.hasManifest())
+                .map(log -> new RemoteLogRecord(log.id(), log.generation() + 1, "", log.extent()))
+                .toList();
+    }
+
+    private static boolean uploads(TopicImage topic) {
+        return SettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+                && !SettingTable.REMOTE_COPY_DISABLED.ofTopic(topic.configs()).orElse(false);
     }
 
     /** The marker for a topic that is being deleted. An upload may be under way although there is no pointer yet. */

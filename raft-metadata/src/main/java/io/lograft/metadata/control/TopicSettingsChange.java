@@ -47,6 +47,7 @@ final class TopicSettingsChange {
         }
         List<MetadataRecord> records = new ArrayList<>();
         records.add(altered.toRecord());
+        records.addAll(RemoteLogChange.fences(image, topic, altered));
         for (PartitionImage partition : topic.partitions()) {
             if (altered.minimum(partition) != topic.minimum(partition)) {
                 records.add(underNewMinimum(altered, partition).toRecord(topic.id()));

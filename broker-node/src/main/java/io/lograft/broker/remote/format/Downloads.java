@@ -16,7 +16,11 @@ public record Downloads(StoreCalls store) {
     }
 
     public CompletableFuture<List<RemoteObject>> page(RemoteObject page) {
-        return decoded(store.get(page.key()), bytes -> ManifestCodec.decodePage(page.key(), bytes));
+        return page(page.key());
+    }
+
+    public CompletableFuture<List<RemoteObject>> page(String key) {
+        return decoded(store.get(key), bytes -> ManifestCodec.decodePage(key, bytes));
     }
 
     /** The objects of these entries, with each page replaced by those that it lists. One page at a time. */

@@ -43,7 +43,10 @@ final class RemoteCatchUp {
                         manifest.extent().isBackup() ? refill(replica, manifest) : startAtEnd(replica, manifest));
         context.when(done, (nothing, failure) -> {
             beginAtMs = context.loop().clock().nowMs() + RETRY_MS;
-            if (failure != null) {
+            if (pointer.extent().isBackup() && StoreException.isLoss(failure)) {
+                failures.accept(
+                        new StoreException(failure.kind(), failure.getMessage() + ". " + RemoteContext.WAY_OUT));
+            } else if (failure != null) {
                 failures.accept(failure);
             }
         });
@@ -57,7 +60,8 @@ final class RemoteCatchUp {
     }
 
     private CompletableFuture<Void> refill(RemotePart replica, Manifest manifest) {
-        long start = manifest.extent().startOffset();
+        // A backup follows a deletion of records only after a moment.
+        long start = Math.max(manifest.extent().startOffset(), replica.localStartOffset());
         return context.downloads().objects(manifest.entries()).thenCompose(objects -> {
             CompletableFuture<Void> done = taken(replica.startAt(partition.leaderEpoch(), start, List.of()));
             for (RemoteObject object : objects) {

@@ -35,6 +35,11 @@ public record RemoteContext(
         Executor logReaders,
         LongSupplier random) {
 
+    /** What an operator can do about a lost object that stops a partition. */
+    static final String WAY_OUT =
+            "Put it back, or set remote.storage.enable=false and remote.log.delete.on.disable=true"
+                    + " to continue with the local records";
+
     Downloads downloads() {
         return new Downloads(store);
     }

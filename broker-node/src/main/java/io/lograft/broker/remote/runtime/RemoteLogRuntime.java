@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.LocalLog;
 import io.lograft.broker.remote.RemoteEffect;
 import io.lograft.broker.remote.RemoteEvent;
@@ -99,8 +100,12 @@ final class RemoteLogRuntime {
 
     private void show(LocalLog log) {
         ClusterImage image = context.image().get();
-        if (partition.isLedIn(image)) {
-            TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
+        if (!partition.isLedIn(image)) {
+            return;
+        }
+        TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
+        // A replica that has not heard of the image's settings yet would let uploads go on that are turned off.
+        if (TierConfig.of(topic.configs()).mode() == log.tier().mode()) {
             driver.on(new RemoteEvent.Looked(
                     log,
                     image.remote().log(partition.id()),
@@ -112,10 +117,12 @@ final class RemoteLogRuntime {
 
     private void execute(RemoteEffect effect) {
         context.when(answerTo(effect), (answer, failure) -> {
-            if (failure != null) {
+            if (failure == null) {
+                driver.on(answer);
+            } else {
                 warn(failure);
+                driver.on(StoreException.isLoss(failure) ? new RemoteEvent.Lost() : new RemoteEvent.Failed());
             }
-            driver.on(failure == null ? answer : new RemoteEvent.Failed());
             isLookOutdated = true;
             look();
         });
@@ -127,6 +134,7 @@ final class RemoteLogRuntime {
             case RemoteEffect.LoadManifest load ->
                 downloads.manifest(load.key()).thenApply(RemoteEvent.ManifestLoaded::new);
             case RemoteEffect.LoadPage load -> downloads.page(load.page()).thenApply(RemoteEvent.PageLoaded::new);
+            case RemoteEffect.FindObjects find -> findObjects(find);
             case RemoteEffect.Upload upload -> uploads.add(partition, upload);
             case RemoteEffect.StoreManifest store ->
                 store.page()
@@ -149,6 +157,17 @@ final class RemoteLogRuntime {
             case RemoteEffect.Delete delete ->
                 context.store().delete(delete.keys()).thenApply(done -> SUCCEEDED);
         };
+    }
+
+    private CompletableFuture<RemoteEvent> findObjects(RemoteEffect.FindObjects find) {
+        // The outcome of the search is news, even shortly after the warning about the manifest.
+        warnAtMs = Long.MIN_VALUE;
+        return new ObjectSearch(context.store(), find.extent())
+                .run(find.prefix())
+                .thenApply(entries -> {
+                    LOG.warn("{}: the lost manifest is rebuilt from the objects in remote storage", partition.name());
+                    return new RemoteEvent.ObjectsFound(entries);
+                });
     }
 
     private CompletableFuture<Void> put(String key, byte[] bytes) {

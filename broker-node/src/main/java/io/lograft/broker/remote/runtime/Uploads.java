@@ -77,10 +77,11 @@ public final class Uploads {
                 .map(context.downloads()::producers)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
                 .exceptionallyCompose(failure -> {
-                    if (StoreException.unwrap(failure) instanceof StoreException lost
-                            && lost.kind() != StoreException.Kind.UNAVAILABLE) {
+                    if (StoreException.isLoss(failure)) {
                         LOG.error(
-                                "{}: {}; uploads continue", request.partition().name(), lost.getMessage());
+                                "{}: {}; uploads continue",
+                                request.partition().name(),
+                                StoreException.unwrap(failure).getMessage());
                         return CompletableFuture.completedFuture(List.of());
                     }
                     return CompletableFuture.failedFuture(failure);

@@ -43,6 +43,11 @@ public final class StoreException extends Exception {
         return kind;
     }
 
+    /** True if a future has failed because an object is missing or damaged, which no retry changes. */
+    public static boolean isLoss(Throwable failure) {
+        return unwrap(failure) instanceof StoreException failed && failed.kind != Kind.UNAVAILABLE;
+    }
+
     /** The failure of a future without its wrapper. */
     public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

@@ -220,6 +220,10 @@ public final class RemotePart {
                 partition.turns().retention().isClockSound().getAsBoolean());
     }
 
+    public long localStartOffset() {
+        return partition.log().logStartOffset();
+    }
+
     /** True while the replica waits for {@link #startAt} to lead in this epoch. */
     public boolean awaits(int leaderEpoch) {
         PartitionConfiguration waiting = held;

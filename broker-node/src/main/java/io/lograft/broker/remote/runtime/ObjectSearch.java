@@ -1,0 +1,137 @@
+package io.lograft.broker.remote.runtime;
+
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.ObjectIndex;
+import io.lograft.broker.remote.format.ObjectTrailer;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.RemoteExtent;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds the entries of a lost manifest among a partition's keys, from the remote end back to the start.
+ *
+ * <p>An upload begins only at a remote end. So of the objects that end where a committed one begins, that with the
+ * latest leader epoch has the committed records. One search is used by one thread at a time.
+ */
+final class ObjectSearch {
+    /** How many objects are opened for one step. Only failed uploads lie between the right ones. */
+    private static final int CANDIDATES_MAX = 64;
+
+    private record Stored(ObjectStore.Listed listed, RemoteKeys.Name name) {}
+
+    private final StoreCalls store;
+    private final Downloads downloads;
+    private final RemoteExtent extent;
+
+    /** The greatest base offset first, and of those the latest leader epoch. */
+    private final Deque<Stored> candidates = new ArrayDeque<>();
+
+    private final Map<Long, RemoteObject> pagesByEnd = new HashMap<>();
+    private final Deque<RemoteObject> found = new ArrayDeque<>();
+
+    ObjectSearch(StoreCalls store, RemoteExtent extent) {
+        this.store = store;
+        this.downloads = new Downloads(store);
+        this.extent = extent;
+    }
+
+    /** Fails unless the objects below the prefix have all offsets of the extent. */
+    CompletableFuture<List<RemoteObject>> run(String prefix) {
+        return store.listAll(prefix).thenCompose(this::note).thenCompose(done -> findBelow(extent.endOffset(), 0));
+    }
+
+    private CompletableFuture<Void> note(List<ObjectStore.Listed> keys) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (ObjectStore.Listed listed : keys) {
+            RemoteKeys.Name name = RemoteKeys.parse(listed.key())
+                    .filter(parsed -> parsed.isWhole() && parsed.number() < extent.endOffset())
+                    .orElse(null);
+            if (name != null && name.kind().equals(RemoteKeys.OBJECT)) {
+                candidates.addFirst(new Stored(listed, name));
+            } else if (name != null && name.kind().equals(RemoteKeys.PAGE) && name.number() > extent.startOffset()) {
+                // A page that holds the start may have been unfolded, and be about to be deleted.
+                done = done.thenCompose(before -> unlessLost(page(listed.key())))
+                        .thenAccept(page -> page.ifPresent(entry -> pagesByEnd.put(entry.nextOffset(), entry)));
+            }
+        }
+        return done;
+    }
+
+    private CompletableFuture<RemoteObject> page(String key) {
+        return downloads.page(key).thenApply(objects -> RemoteObject.page(key, objects));
+    }
+
+    private CompletableFuture<List<RemoteObject>> findBelow(long end, int openedCount) {
+        if (end <= extent.startOffset()) {
+            return CompletableFuture.completedFuture(List.copyOf(found));
+        }
+        // The last entry of a manifest is no page.
+        if (!found.isEmpty() && pagesByEnd.containsKey(end)) {
+            return take(pagesByEnd.get(end));
+        }
+        while (!candidates.isEmpty() && candidates.getFirst().name().number() >= end) {
+            candidates.removeFirst();
+        }
+        if (candidates.isEmpty() || openedCount == CANDIDATES_MAX) {
+            return CompletableFuture.failedFuture(new StoreException(
+                    StoreException.Kind.MISSING,
+                    "the manifest cannot be rebuilt, because remote storage has no intact object that ends with offset "
+                            + (end - 1) + ". " + RemoteContext.WAY_OUT));
+        }
+        return unlessLost(open(candidates.removeFirst()))
+                .thenCompose(object -> object.filter(any -> any.nextOffset() == end)
+                        .map(this::take)
+                        .orElseGet(() -> findBelow(end, openedCount + 1)));
+    }
+
+    private CompletableFuture<List<RemoteObject>> take(RemoteObject entry) {
+        found.addFirst(entry);
+        return findBelow(entry.baseOffset(), 0);
+    }
+
+    private CompletableFuture<RemoteObject> open(Stored stored) {
+        String key = stored.listed().key();
+        long storedBytes = stored.listed().sizeBytes();
+        StoreCalls.Decoder<ObjectTrailer> trailer = bytes -> ObjectTrailer.decode(ByteBuffer.wrap(bytes), storedBytes)
+                .orElseThrow(() -> StoreException.damaged(key, "it has no trailer"));
+        return store.get(key, Math.max(0, storedBytes - ObjectTrailer.SIZE_BYTES), ObjectTrailer.SIZE_BYTES)
+                .thenCompose(trailer::later)
+                .thenCompose(sizes -> downloads
+                        .index(entry(stored, sizes, List.of()))
+                        .thenApply(index -> entry(stored, sizes, index.chunks())));
+    }
+
+    /** An object does not know when it was uploaded. The time of the last upload keeps it at least long enough. */
+    private RemoteObject entry(Stored stored, ObjectTrailer sizes, List<ObjectIndex.Chunk> chunks) {
+        return new RemoteObject(
+                stored.listed().key(),
+                stored.name().number(),
+                chunks.stream().mapToLong(ObjectIndex.Chunk::nextOffset).max().orElse(-1),
+                sizes.sizeBytes(),
+                sizes.indexBytes(),
+                sizes.producerBytes(),
+                chunks.stream()
+                        .mapToLong(ObjectIndex.Chunk::maxTimestampMs)
+                        .max()
+                        .orElse(-1),
+                extent.uploadedMs());
+    }
+
+    private static <T> CompletableFuture<Optional<T>> unlessLost(CompletableFuture<T> download) {
+        return download.thenApply(Optional::of)
+                .exceptionallyCompose(failure -> StoreException.isLoss(failure)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
+    }
+}
