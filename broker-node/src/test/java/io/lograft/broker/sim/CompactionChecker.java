@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.sim.world.Invariant;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.TransactionMarker.Outcome;
@@ -10,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks what compaction may remove: {@link Invariant#C1} to {@link Invariant#C4}.
@@ -27,6 +29,9 @@ final class CompactionChecker {
 
     /** No replica has removed a record because of a newer one at this offset or above. */
     private final Map<PartitionId, Long> compactedBelow = new HashMap<>();
+
+    /** After an unclean election a log may lack both a value and the lost record that superseded it. */
+    private final Set<PartitionId> suspended = new HashSet<>();
 
     private long removedValues;
     private long removedTombstones;
@@ -73,9 +78,32 @@ final class CompactionChecker {
         return compactedBelow.getOrDefault(partition, 0L);
     }
 
+    void suspend(PartitionId partition) {
+        suspended.add(partition);
+    }
+
+    /** A backup must have the table that its log had at the backup's end, unless compaction has run ahead of it. */
+    void verifyBackup(PartitionId partition, RemoteExtent extent, Stream<KeyedRecord> kept) {
+        if (suspended.contains(partition) || extent.endOffset() < compactedBelow(partition)) {
+            return;
+        }
+        long start = extent.startOffset();
+        List<KeyedRecord> appended = cluster.checker().committedFrom(partition, start).stream()
+                .flatMap(batch -> KeyedRecord.of(batch).stream())
+                .filter(record ->
+                        record.offset() >= Math.max(start, cluster.checker().logStart(partition)))
+                .toList();
+        requireSameTable(
+                "the backup of " + cluster.nameOf(partition),
+                lastOfEachKey(appended, extent.endOffset()),
+                lastOfEachKey(kept.filter(record -> record.offset() >= start).toList(), extent.endOffset()));
+    }
+
     /** Compares the records in a replica's files with those that were appended. */
     void verify(ReplicaWatch replica) {
-        if (!cluster.compacts() || cluster.isOfCoordinators(replica.partition())) {
+        if (!cluster.compacts()
+                || cluster.isOfCoordinators(replica.partition())
+                || suspended.contains(replica.partition())) {
             return;
         }
         SimLog account = replica.content();
@@ -90,7 +118,7 @@ final class CompactionChecker {
         // lead has all committed records, so it is never that far behind.
         if (account.logEndOffset() >= compactedBelow(replica.partition())) {
             requireSameTable(
-                    replica,
+                    replica.toString(),
                     lastOfEachKey(visible(replica, appended), committedEnd),
                     lastOfEachKey(visible(replica, kept), committedEnd));
         }
@@ -116,14 +144,14 @@ final class CompactionChecker {
     }
 
     private static void requireSameTable(
-            ReplicaWatch replica, Map<String, KeyedRecord> appended, Map<String, KeyedRecord> kept) {
+            String holder, Map<String, KeyedRecord> appended, Map<String, KeyedRecord> kept) {
         appended.forEach((key, last) -> {
             KeyedRecord found = kept.get(key);
             if (!last.isTombstone() && !last.equals(found)) {
-                throw Invariant.C1.broken(replica + " has lost " + last + ", and has " + found + " for that key");
+                throw Invariant.C1.broken(holder + " has lost " + last + ", and has " + found + " for that key");
             }
             if (last.isTombstone() && found != null && !found.isTombstone()) {
-                throw Invariant.C2.broken(replica + " has " + found + ", which was deleted at offset " + last.offset());
+                throw Invariant.C2.broken(holder + " has " + found + ", which was deleted at offset " + last.offset());
             }
         });
     }

@@ -172,7 +172,25 @@ enum Mutation {
     /** A hundred records that wait stop the partition. */
     SCAN_STOPS_AT_A_WINDOW(Invariant.NOTHING_HELD_UP, 20),
     /** The dead-letter topic takes a letter that is sent again for a new one. */
-    DEAD_LETTER_SEQUENCES_NOT_CHECKED(Invariant.ONE_DEAD_LETTER, 40);
+    DEAD_LETTER_SEQUENCES_NOT_CHECKED(Invariant.ONE_DEAD_LETTER, 40),
+
+    // ---- remote storage
+    /** A leader drops local records as soon as the store has their object. */
+    LOCAL_RECORDS_DROPPED_BEFORE_THE_COMMIT(Invariant.LOCAL_UNTIL_UPLOADED, 10),
+    /** A leader commits a manifest whose write has failed. */
+    FAILED_MANIFEST_COMMITTED(Invariant.BUCKET_IS_WHOLE, 20),
+    /** The quorum takes a pointer of any leader and generation. */
+    STALE_POINTERS_COMMITTED(Invariant.BUCKET_IS_WHOLE, 20),
+    /** A sweep keeps only the objects that the manifest itself lists. */
+    SWEEP_IGNORES_PAGES(Invariant.BUCKET_IS_WHOLE, 40),
+    /** A sweep finds nothing. */
+    LEFTOVERS_NOT_SWEPT(Invariant.NO_LEFTOVERS, 20),
+    /** A leader uploads all that it has appended. */
+    UPLOADS_ABOVE_THE_HIGH_WATERMARK(Invariant.ONLY_COMMITTED_UPLOADED, 40),
+    /** Records that are on the disk and in the bucket count twice against the retention. */
+    UPLOADED_BYTES_COUNT_TWICE(Invariant.KEPT_WITHIN_RETENTION, 100),
+    /** An unclean leader continues at its own log end, although the bucket has more. */
+    UNCLEAN_LEADER_IGNORES_THE_BUCKET(Invariant.OFFSETS_USED_ONCE, 100);
 
     private final Invariant breaks;
     private final int seedsMax;
@@ -203,6 +221,7 @@ enum Mutation {
     /** Only runs that lose what was committed can show it. */
     boolean concernsTails() {
         return this == ORPHANS_NOT_ENDED
+                || this == UNCLEAN_LEADER_IGNORES_THE_BUCKET
                 || this == TAIL_LENGTHS_NOT_TOLD
                 || this == LAST_IN_SYNC_NOT_AWAITED
                 || this == LAST_READ_EPOCH_NOT_TOLD;
@@ -244,6 +263,12 @@ enum Mutation {
                     NOTHING_EARLY,
                     NOTHING_HELD_UP,
                     ONE_DEAD_LETTER -> SimWorkload.QUEUES;
+            case KEPT_WITHIN_RETENTION,
+                    LOCAL_UNTIL_UPLOADED,
+                    BUCKET_IS_WHOLE,
+                    ONLY_COMMITTED_UPLOADED,
+                    OFFSETS_USED_ONCE,
+                    NO_LEFTOVERS -> SimWorkload.TIERED;
             case null, default -> SimWorkload.PLAIN;
         };
     }

@@ -49,10 +49,33 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
         if (!(event instanceof ReplicaEvent.TurnEnded)) {
             cluster.world().trace(() -> this + " " + event);
         }
+        if (cluster.tiering().isPresent()) {
+            followRemoteStorage(event);
+        }
         log.noteDurability();
         // Groups share the simulated topic, and need all of their records.
         boolean isSpared = event instanceof ReplicaEvent.RetentionDue && cluster.holdsGroups(partition());
         return isSpared ? ReplicaEvent.Tick.INSTANCE : mutant.deliver(event);
+    }
+
+    /** Remote storage replaces the log of a replica that waits to lead, and no effect of the replica shows it. */
+    private void followRemoteStorage(ReplicaEvent event) {
+        boolean isIdle =
+                !core.isLeader() && !core.isFollower() && core.failure().isEmpty();
+        if (event instanceof ReplicaEvent.MetadataChanged changed
+                && runtime.remote().awaits(changed.configuration().leaderEpoch())) {
+            process.machine().storage().dropped(partition());
+        }
+        if (!isIdle || !process.isAlive() || event instanceof ReplicaEvent.StorageFailed) {
+            return;
+        }
+        if (event instanceof ReplicaEvent.LogReplaced) {
+            content().startOver(log.real().logStartOffset());
+            cluster.checker().logReplaced(this);
+        }
+        if (content().logEndOffset() < log.real().logEndOffset()) {
+            log.changed(false).forEach(batch -> cluster.checker().appended(this, batch));
+        }
     }
 
     @Override
@@ -69,6 +92,8 @@ final class ReplicaWatch implements Interceptor<ReplicaEvent, ReplicaEffect> {
             // Peers learn of it by the next effects, even from a leader whose disk fails at a later one.
             case ReplicaEffect.HighWatermarkChanged changed -> cluster.checker().committed(this);
             case ReplicaEffect.AdvanceLogStart advance -> cluster.checker().logStartMoves(this, advance.offset());
+            case ReplicaEffect.SendFollow follow ->
+                cluster.tierOf(partition()).ifPresent(tier -> tier.asksToFollow(this, follow));
             case ReplicaEffect.FailReplica fail ->
                 throw Invariant.SELF_CHECK.broken(this + " stopped: " + fail.reason());
             default -> {}

@@ -125,6 +125,13 @@ final class SimChecker {
         return truth(partition).hashes.getOrDefault(offset, -1L);
     }
 
+    /** The committed batches that have records at this offset or above. */
+    List<SimBatch> committedFrom(PartitionId partition, long offset) {
+        return truth(partition).committed.values().stream()
+                .filter(batch -> batch.header().nextOffset() > offset)
+                .toList();
+    }
+
     long logStart(PartitionId partition) {
         return truth(partition).logStart;
     }
@@ -142,6 +149,13 @@ final class SimChecker {
                 new Position(batch.header().baseOffset(), batch.header().leaderEpoch());
         Long known = truth(replica.partition()).appended.putIfAbsent(position, hash);
         check(known == null || known == hash, "R2", () -> replica + " has another log up to " + batch);
+        cluster.tierOf(replica.partition()).ifPresent(tier -> tier.appended(replica, batch));
+    }
+
+    /** A replica that is to lead has started over from remote storage, and its followers may take over its start. */
+    void logReplaced(ReplicaWatch replica) {
+        Truth truth = truth(replica.partition());
+        truth.logStart = Math.max(truth.logStart, replica.content().logStartOffset());
     }
 
     /** A log is to start at this offset: only what is committed is ever deleted. */
@@ -159,6 +173,7 @@ final class SimChecker {
                 offset <= truth.logStart,
                 "P3",
                 () -> replica + " deletes below " + offset + ", leaders only below " + truth.logStart);
+        cluster.tierOf(replica.partition()).ifPresent(tier -> tier.localStartMoves(replica, offset));
     }
 
     /** A leader of that epoch told somebody that all below is deleted: whoever may lead next has that on the disk. */
@@ -200,12 +215,18 @@ final class SimChecker {
         cluster.world()
                 .trace(() -> partition + " has lost what was committed from " + kept + " to " + truth.committedEnd);
         truth.greatestEnd = Math.max(truth.greatestEnd, truth.committedEnd);
-        truth.cut(after.leaderEpoch(), kept);
+        truth.cut(after.leaderEpoch(), Math.max(kept, remoteEnd(partition)));
+        cluster.compactions().suspend(partition);
         SimLog log = cluster.machine(after.leader()).storage().content(partition);
-        if (log == null || log.logStartOffset() == log.logEndOffset()) {
+        if (log == null || log.logStartOffset() == log.logEndOffset() || kept < remoteEnd(partition)) {
             truth.committed.values().forEach(batch -> truth.forgotten.add(batch.payload()));
             truth.payloads.clear();
         }
+    }
+
+    /** No election loses a record below this offset, because remote storage has it. */
+    private long remoteEnd(PartitionId partition) {
+        return cluster.tierOf(partition).map(tier -> tier.remoteEnd(partition)).orElse(0L);
     }
 
     /** How far a broker's disk has what was committed. */
@@ -311,6 +332,7 @@ final class SimChecker {
                 () -> replica + " lowers the high watermark of epoch " + epoch + " from " + before + " to "
                         + highWatermark);
         if (before == null && !isBehind(truth, replica)) {
+            cluster.tierOf(replica.partition()).ifPresent(tier -> tier.beginsToLead(replica, epoch));
             check(
                     replica.content().logStartOffset() >= truth.deletedBefore(epoch),
                     "P4, log start",
@@ -399,8 +421,11 @@ final class SimChecker {
             SimLog log = storage.content(partition.id());
             long known = truth.hashes.floorEntry(end).getValue();
             long held = log == null ? (end == 0 ? known : -1) : log.prefixHash(truth.hashes.floorKey(end));
+            // An unclean leader is alone in its sets until remote storage has given it the rest.
+            boolean isFilledRemotely =
+                    members.size() == 1 && !truth.cuts.isEmpty() && end > 0 && end == remoteEnd(partition.id());
             check(
-                    storage.isLost(partition.id()) || held == known,
+                    storage.isLost(partition.id()) || held == known || isFilledRemotely,
                     "P1, P3",
                     () -> "broker " + member + " is in one of the sets of " + partition
                             + ", but lacks what is committed" + " below " + end);

@@ -45,6 +45,9 @@ final class SimCluster {
     /** Of so many runs without a mistake one gives its partitions other replicas all the time. */
     private static final int RUNS_PER_REASSIGNMENTS = 5;
 
+    /** Remote storage matters most to unclean leaders, so more of its runs have them. */
+    private static final int REMOTE_RUNS_PER_TAIL_LOSSES = 3;
+
     private static final int REPLICAS = 3;
 
     private final SimWorld world;
@@ -75,6 +78,7 @@ final class SimCluster {
     private Optional<SimBrokerGroups> groups = Optional.empty();
     private final Optional<SimTransactions> transactions;
     private final Optional<SimQueues> queues;
+    private final Optional<SimTiering> tiering;
     private Optional<SimOperator> operator = Optional.empty();
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
@@ -96,8 +100,10 @@ final class SimCluster {
         this.mutation = mutation;
         FlushMode drawn = world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
         boolean isPlain = mutation == Mutation.NONE && workload == SimWorkload.PLAIN;
-        this.losesTails =
-                mutation == Mutation.NONE ? !compacts() && seed % RUNS_PER_TAIL_LOSSES == 5 : mutation.concernsTails();
+        boolean isRunOfTails = workload.hasRemoteStorage()
+                ? seed % REMOTE_RUNS_PER_TAIL_LOSSES == 2
+                : !compacts() && seed % RUNS_PER_TAIL_LOSSES == 5;
+        this.losesTails = mutation == Mutation.NONE ? isRunOfTails : mutation.concernsTails();
         this.wantedMode = losesTails ? FlushMode.OS : drawn;
         this.minimum = world.chance(0.85) ? 2 : 1;
         this.retention = new RetentionConfig(
@@ -124,6 +130,7 @@ final class SimCluster {
                 : new CleanupConfig(true, false, retention, CompactionConfig.DEFAULTS);
         this.transactions = hasTransactions() ? Optional.of(new SimTransactions(this)) : Optional.empty();
         this.queues = workload.hasQueue() ? Optional.of(new SimQueues(this)) : Optional.empty();
+        this.tiering = workload.hasRemoteStorage() ? Optional.of(new SimTiering(this)) : Optional.empty();
     }
 
     /** Tombstones expire sooner than most faults end, so followers miss them. */
@@ -133,10 +140,15 @@ final class SimCluster {
 
     /** Runs to the end; throws a {@link SimulationFailure} where something is broken. Returns what was done. */
     SimReport run() {
-        return TracedLog.during(world, this::runThrough);
+        return run(this::sufferFaults);
     }
 
-    private SimReport runThrough() {
+    /** The same with a test's own faults, which begin once the clients do. */
+    SimReport run(Runnable faults) {
+        return TracedLog.during(world, () -> runThrough(faults));
+    }
+
+    private SimReport runThrough(Runnable faults) {
         machines.forEach(SimMachine::start);
 
         await("the brokers to start", () -> liveBrokers() == machines.size());
@@ -145,25 +157,32 @@ final class SimCluster {
         await("the topic to be made", this::makeTopic);
         queues.ifPresent(SimQueues::supervise);
         transactions.ifPresent(SimTransactions::begin);
-        long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
-        if (hasGroups) {
-            beginGroups(faultsEndMs - world.nowMs());
-        }
-        new SimFaults(this, faultsEndMs).begin();
-        if (reassigns) {
-            SimOperator fresh = new SimOperator(this, faultsEndMs, replicasMin);
-            operator = Optional.of(fresh);
-            fresh.begin();
-        }
-        world.runUntil(faultsEndMs);
+        faults.run();
         heal();
+        tiering.ifPresent(some -> await("the uploads to be turned on", some::turnOn));
         awaitRest();
+        tiering.ifPresent(some -> readFromTheStart());
         groups.ifPresent(this::requireProgress);
         transactions.ifPresent(this::requireProgress);
         queues.ifPresent(this::drain);
         machines.forEach(machine -> machine.process().replicas().forEach(ReplicaWatch::verify));
         long commits = groups.map(some -> some.clients().acknowledgedCommits()).orElse(0L);
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
+    }
+
+    private void sufferFaults() {
+        long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
+        if (hasGroups) {
+            beginGroups(faultsEndMs - world.nowMs());
+        }
+        new SimFaults(this, faultsEndMs).begin();
+        tiering.ifPresent(SimTiering::begin);
+        if (reassigns) {
+            SimOperator fresh = new SimOperator(this, faultsEndMs, replicasMin);
+            operator = Optional.of(fresh);
+            fresh.begin();
+        }
+        world.runUntil(faultsEndMs);
     }
 
     interface Condition {
@@ -192,7 +211,8 @@ final class SimCluster {
     private boolean makeTopic() {
         TopicId id = new TopicId(1, topics + 1);
         int partitionCount = world.between(1, 3) + (hasGroups ? 1 : 0);
-        if (!createTopic(id, TOPIC, partitionCount, false)) {
+        Map<String, String> settings = tiering.map(SimTiering::topicSettings).orElse(Map.of());
+        if (!createTopic(id, TOPIC, partitionCount, false, settings)) {
             return false;
         }
         topics++;
@@ -356,6 +376,24 @@ final class SimCluster {
         return queues;
     }
 
+    // ---- remote storage
+
+    private void readFromTheStart() {
+        consumers.forEach(SimConsumer::rewind);
+        awaitRest();
+    }
+
+    Optional<SimTiering> tiering() {
+        return tiering;
+    }
+
+    /** The checker of a partition that uses remote storage. */
+    Optional<TieringChecker> tierOf(PartitionId partition) {
+        return tiering.filter(some -> !isOfCoordinators(partition)).map(SimTiering::checker);
+    }
+
+    // ---- clocks
+
     void clockJumped(long aheadMs) {
         clockAheadMsMin = Math.min(clockAheadMsMin, aheadMs);
         clockAheadMsMax = Math.max(clockAheadMsMax, aheadMs);
@@ -386,6 +424,7 @@ final class SimCluster {
         groups.ifPresent(some -> some.clients().heal());
         transactions.ifPresent(SimTransactions::stop);
         queues.ifPresent(SimQueues::heal);
+        tiering.ifPresent(SimTiering::heal);
         operator.ifPresent(SimOperator::end);
         for (SimMachine machine : machines) {
             machine.healDisk();
@@ -425,7 +464,8 @@ final class SimCluster {
         return transactions
                 .flatMap(SimTransactions::unrest)
                 .map(Invariant.NOTHING_HANGS::broken)
-                .or(() -> queues.flatMap(SimQueues::unrest));
+                .or(() -> queues.flatMap(SimQueues::unrest))
+                .or(() -> tiering.flatMap(SimTiering::unrest));
     }
 
     private String unrest() {
@@ -521,17 +561,20 @@ final class SimCluster {
         Map<String, String> set = isMode
                 ? Map.of("flush.mode", mode.name().toLowerCase(Locale.ROOT))
                 : Map.of("min.insync.replicas", Integer.toString(world.between(minimum, REPLICAS)));
-        boolean isDone = quorum.administer(
-                        new MetadataCommand.AlterTopic(TOPIC, new TreeMap<>(set), new TreeSet<>(), false))
-                .filter(reply -> reply.isOk())
-                .isPresent();
-        if (isDone && isMode) {
+        if (alterTopic(set) && isMode) {
             wantedMode = mode;
             if (mode == FlushMode.OS) {
                 // What page caches hold may count from now on, so no power goes that was to go soon.
                 machines.forEach(machine -> machine.storage().disks().forEach(SimDisk::failNoMore));
             }
         }
+    }
+
+    /** Returns false if there is no controller, or no topic. */
+    boolean alterTopic(Map<String, String> set) {
+        return quorum.administer(new MetadataCommand.AlterTopic(TOPIC, new TreeMap<>(set), new TreeSet<>(), false))
+                .filter(reply -> reply.isOk())
+                .isPresent();
     }
 
     RetentionConfig retention() {

@@ -9,6 +9,7 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -43,9 +44,19 @@ final class SimConsumer {
         return isGone || position == cluster.checker().committedEnd(partition);
     }
 
+    /** Reads the partition again from its start. */
+    void rewind() {
+        history.clear();
+        position = 0;
+        lastReadEpoch = -1;
+    }
+
     private void ask() {
         if (isGone) {
             return;
+        }
+        if (cluster.tiering().isPresent() && !cluster.isHealed() && world.chance(0.004)) {
+            rewind();
         }
         // Now and then it stays away until a new leader has written past its position.
         world.after(world.between(5, world.chance(0.005) ? 10_000 : 60), this::ask);
@@ -105,7 +116,10 @@ final class SimConsumer {
     /** What it was to read next is deleted. */
     private void resumeAt(long from, long logStart) {
         if (from == position && !isGone) {
-            if (logStart > cluster.checker().logStart(partition)) {
+            Optional<TieringChecker> tier = cluster.tierOf(partition).filter(any -> !cluster.compacts());
+            if (tier.isPresent()) {
+                tier.get().startTold(partition, logStart);
+            } else if (logStart > cluster.checker().logStart(partition)) {
                 throw new SimulationFailure("P4 broken: a consumer at " + position + " is told that the log starts at "
                         + logStart + ", leaders have deleted only what is below "
                         + cluster.checker().logStart(partition));
@@ -152,6 +166,13 @@ final class SimConsumer {
                     && batch.header().lastOffset() >= position;
             if (batch.header().baseOffset() != position && !isAround) {
                 throw new SimulationFailure("P4, R6 broken: a consumer at " + position + " reads " + batch);
+            }
+            if (cluster.tierOf(partition)
+                    .filter(tier -> tier.isFiller(partition, batch))
+                    .isPresent()) {
+                rewind();
+                position = batch.header().nextOffset();
+                continue;
             }
             cluster.checker().consumed(partition, batch);
             requireSameBefore(batch);

@@ -99,7 +99,7 @@ final class SimFaults {
             case LOG_START_NOT_RECORDED -> List.of(Fault.DELETE_RECORDS, Fault.CRASH);
             case EXPIRED_TOMBSTONES_FORGOTTEN -> List.of(Fault.PAUSE);
             case DECISIONS_NOT_AWAITED, QUEUE_STATE_NOT_AWAITED -> List.of(Fault.POWER_CUT, Fault.ISOLATE);
-            case ORPHANS_NOT_ENDED -> List.of(Fault.POWER_CUT_OF_ALL);
+            case ORPHANS_NOT_ENDED, UNCLEAN_LEADER_IGNORES_THE_BUCKET -> List.of(Fault.POWER_CUT_OF_ALL);
             case TOPIC_ID_NOT_CHECKED -> List.of(Fault.TOPIC_ANEW);
             default -> List.of();
         };
@@ -213,8 +213,15 @@ final class SimFaults {
                 if (done.code() == ErrorCode.NONE) {
                     int epoch = replica.core().configuration().orElseThrow().leaderEpoch();
                     cluster.checker().deleted(partition, epoch, Math.max(before, 0));
+                    cluster.tierOf(partition).ifPresent(tier -> tier.deletionConfirmed(partition, before));
                 }
             });
+            // The loop has just taken the request, and with it the high watermark that -1 stands for.
+            cluster.tierOf(partition)
+                    .ifPresent(tier -> replica.runtime()
+                            .loop()
+                            .execute(() -> tier.deletionAsked(
+                                    partition, before < 0 ? replica.core().highWatermark() : before)));
         }
     }
 

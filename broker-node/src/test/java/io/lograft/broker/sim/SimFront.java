@@ -71,7 +71,9 @@ final class SimFront {
                 (partition, place) -> CompletableFuture.completedFuture(process.replica(partition.id())
                         .core()
                         .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
-        ReadSource source = new MistakenSource(cluster.mutation());
+        ReadSource source = cluster.tiering()
+                .map(run -> run.start(process))
+                .orElseGet(() -> new MistakenSource(cluster.mutation()));
         offsets = new LeaderOffsets(registry, leaderships, barrier, Runnable::run);
         reader = new PartitionReader(registry, leaderships, judge, offsets, source);
     }

@@ -1,12 +1,14 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A broker's machine: its disk, its clock, and the process that runs on it, if one does. */
@@ -137,12 +139,17 @@ final class SimMachine {
     }
 
     void losePower() {
+        losePower(() -> world.chance(0.3) ? Loss.ALL : Loss.SOME);
+    }
+
+    /** {@code loss} says for each disk how much it loses of what was not forced. */
+    void losePower(Supplier<Loss> loss) {
         if (process != null) {
             // Nobody sends a word: peers learn of it by silence, or when the machine answers again.
             end(world.between(0, 1_500));
         }
         world.trace(() -> "broker " + id + " loses power");
-        storage.losePower();
+        storage.losePower(loss);
     }
 
     /** Whether its replica, if there is one, says so, and its broker knows no other setting. */

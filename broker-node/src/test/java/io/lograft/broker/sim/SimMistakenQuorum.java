@@ -45,6 +45,11 @@ final class SimMistakenQuorum {
             case ADDED_COUNT_AT_ONCE -> mapped(decision, SimMistakenQuorum::withAllInSync);
             case CANCELLED_UNSAFELY -> cancelled(image, command, decision);
             case LEADER_EPOCH_REUSED -> mapped(decision, record -> withOldEpoch(image, record));
+            case STALE_POINTERS_COMMITTED ->
+                command instanceof MetadataCommand.CommitRemoteLog commit
+                                && image.partition(commit.log().id()).isPresent()
+                        ? new Decision(List.of(commit.log()), CommandReply.OK)
+                        : decision;
             default -> decision;
         };
     }

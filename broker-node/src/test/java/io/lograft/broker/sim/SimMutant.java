@@ -212,10 +212,27 @@ final class SimMutant {
             seenInEpoch = configuration.leaderEpoch();
             producersSeen.clear();
         }
+        if (mutation == Mutation.UNCLEAN_LEADER_IGNORES_THE_BUCKET
+                && replica.runtime().remote().awaits(configuration.leaderEpoch())) {
+            return new ReplicaEvent.MetadataChanged(ledBySelf(configuration));
+        }
         return mutation == Mutation.MINIMUM_IGNORED
                 ? new ReplicaEvent.MetadataChanged(
                         changed(configuration, configuration.partitionEpoch(), configuration.replicas(), 1))
                 : changed;
+    }
+
+    private static PartitionConfiguration ledBySelf(PartitionConfiguration of) {
+        return new PartitionConfiguration(
+                of.self(),
+                of.selfBrokerEpoch(),
+                Optional.of(of.self()),
+                of.leaderEpoch(),
+                of.partitionEpoch(),
+                of.replicas(),
+                of.minimum(),
+                of.flushMode(),
+                of.lastUncleanEpoch());
     }
 
     // ---- proposals

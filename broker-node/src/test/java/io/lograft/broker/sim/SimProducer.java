@@ -53,7 +53,9 @@ final class SimProducer {
         this.partition = partition;
         this.inFlightMax = world.between(1, 5);
         this.idleMaxMs = (world.chance(0.5) ? 10 : 100)
-                * (cluster.hasTransactions() ? 10 : cluster.workload().hasQueue() ? 4 : 1);
+                * (cluster.hasTransactions()
+                        ? 10
+                        : cluster.workload().hasQueue() || cluster.tiering().isPresent() ? 4 : 1);
         this.known = cluster.partitionImage(partition).orElse(null);
         world.after(1, this::act);
     }

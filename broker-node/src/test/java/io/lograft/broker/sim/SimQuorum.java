@@ -50,7 +50,10 @@ final class SimQuorum {
         this.world = cluster.world();
         this.mistakes = new SimMistakenQuorum(cluster.mutation());
         carryOut(new MetadataCommand.FormCluster(
-                CLUSTER, cluster.workload().hasCoordinators() ? MetadataVersion.LATEST : 1));
+                CLUSTER,
+                cluster.workload().hasCoordinators() || cluster.workload().hasRemoteStorage()
+                        ? MetadataVersion.LATEST
+                        : 1));
         world.after(CHECK_MS, this::check);
     }
 
@@ -148,7 +151,9 @@ final class SimQuorum {
     /** Commands are carried out in their order, unless the term ends first; a proposal may also come late, or twice. */
     CompletableFuture<CommandReply> submit(int inTerm, MetadataCommand command) {
         CompletableFuture<CommandReply> reply = new CompletableFuture<>();
-        boolean isLate = command instanceof MetadataCommand.AlterIsr && world.chance(0.15);
+        boolean isLate =
+                (command instanceof MetadataCommand.AlterIsr || command instanceof MetadataCommand.CommitRemoteLog)
+                        && world.chance(0.15);
         if (isLate) {
             world.after(world.between(1, LATE_MS_MAX), () -> administer(command));
         }
@@ -198,6 +203,8 @@ final class SimQuorum {
             if (record instanceof MetadataRecord.PartitionRecord partition) {
                 before.partition(partition.id()).ifPresent(former -> followMoves(former, partition));
                 cluster.checker().setsChanged(partition);
+            } else if (record instanceof MetadataRecord.RemoteLogRecord pointer) {
+                cluster.tierOf(pointer.id()).orElseThrow().committed(pointer);
             }
         }
         if (!records.isEmpty() && current != null) {

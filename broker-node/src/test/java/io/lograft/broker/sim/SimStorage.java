@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * A machine's disks, with an account of the log of each replica on them: after a restart or a move that has to be there
@@ -25,7 +26,7 @@ final class SimStorage {
     private final Map<PartitionId, SimLog> contents = new TreeMap<>();
     /** The directory of each log that counts; another directory may have a leftover. */
     private final Map<PartitionId, DirectoryId> homes = new TreeMap<>();
-    /** The metadata have taken these replicas away since their logs were last opened, so those may go at any time. */
+    /** These logs may go at any time until they are opened again: the metadata or remote storage replace them. */
     private final Set<PartitionId> dropped = new TreeSet<>();
     /** Which replicas the disk may have lost something of, and by which loss, until the metadata know. */
     private final Map<PartitionId, Integer> losses = new TreeMap<>();
@@ -184,11 +185,11 @@ final class SimStorage {
     // ---- faults
 
     /** The machine loses power and, with it, all or some of what was not forced. */
-    void losePower() {
+    void losePower(Supplier<Loss> loss) {
         for (SimDisk disk : disks) {
             boolean wasMarked = disk.isMarkedClean();
             // A second loss on top of damage might take away what proves that it is damage.
-            disk.losePower(!damagedFiles.isEmpty() ? Loss.NONE : world.chance(0.3) ? Loss.ALL : Loss.SOME);
+            disk.losePower(!damagedFiles.isEmpty() ? Loss.NONE : loss.get());
             List<PartitionId> logs =
                     partitionsOn(disk).stream().filter(contents::containsKey).toList();
             // The mark comes back where its removal is not durable yet; nothing can have been written since.

@@ -17,7 +17,17 @@ enum SimWorkload {
     /** Records with keys and delays, for the workers of a queue. */
     QUEUES,
     /** The same in a compacted topic. The queue's state is compacted too. */
-    COMPACTED_QUEUES;
+    COMPACTED_QUEUES,
+    /** As {@link #PLAIN}, in a topic that keeps its older records in remote storage. */
+    TIERED,
+    /** As {@link #TRANSACTIONS}, in such a topic. */
+    TIERED_TRANSACTIONS,
+    /** As {@link #COMPACTED}, with a backup in remote storage. */
+    BACKED_UP;
+
+    boolean hasRemoteStorage() {
+        return this == TIERED || this == TIERED_TRANSACTIONS || this == BACKED_UP;
+    }
 
     boolean readsFromFollowers() {
         return this == FOLLOWER_READS || this == FOLLOWER_TRANSACTIONS;
@@ -25,13 +35,17 @@ enum SimWorkload {
 
     boolean compacts() {
         return this == COMPACTED
+                || this == BACKED_UP
                 || this == COMPACTED_QUEUES
                 || this == COMPACTED_TRANSACTIONS
                 || this == FOLLOWER_TRANSACTIONS;
     }
 
     boolean hasTransactions() {
-        return this == TRANSACTIONS || this == COMPACTED_TRANSACTIONS || this == FOLLOWER_TRANSACTIONS;
+        return this == TRANSACTIONS
+                || this == TIERED_TRANSACTIONS
+                || this == COMPACTED_TRANSACTIONS
+                || this == FOLLOWER_TRANSACTIONS;
     }
 
     boolean hasQueue() {

@@ -24,6 +24,9 @@ class SimulationTest {
     private static final int FIXED_FOLLOWER_TRANSACTION_SEEDS = TestSize.of(1, 20);
     private static final int FIXED_QUEUE_SEEDS = TestSize.of(3, 60);
     private static final int FIXED_COMPACTED_QUEUE_SEEDS = TestSize.of(2, 30);
+    private static final int FIXED_TIERED_SEEDS = TestSize.of(6, 90);
+    private static final int FIXED_TIERED_TRANSACTION_SEEDS = TestSize.of(1, 20);
+    private static final int FIXED_BACKUP_SEEDS = TestSize.of(3, 40);
 
     @Test
     void noSeedBreaksAPromise() {
@@ -63,6 +66,28 @@ class SimulationTest {
     @Test
     void noSeedBreaksAPromiseOfAQueueOnACompactedTopic() {
         run(SimWorkload.COMPACTED_QUEUES, FIXED_COMPACTED_QUEUE_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfATieredTopic() {
+        run(SimWorkload.TIERED, FIXED_TIERED_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfTransactionsInATieredTopic() {
+        run(SimWorkload.TIERED_TRANSACTIONS, FIXED_TIERED_TRANSACTION_SEEDS);
+    }
+
+    @Test
+    void noSeedBreaksAPromiseOfABackup() {
+        run(SimWorkload.BACKED_UP, FIXED_BACKUP_SEEDS);
+    }
+
+    @Test
+    void uploadsAreCommittedTheSameWayEveryTime() {
+        SimCluster cluster = new SimCluster(3, SimWorkload.TIERED, Mutation.NONE, false);
+        assertThat(cluster.run()).isEqualTo(new SimCluster(3, SimWorkload.TIERED, Mutation.NONE, true).run());
+        assertThat(cluster.tiering().orElseThrow().checker().commits()).isGreaterThan(20);
     }
 
     @Test

@@ -84,6 +84,26 @@ public enum Invariant {
     /** At rest no record of a queue is open. */
     NOTHING_OPEN,
 
+    // ---- remote storage
+    /** A partition's start passes a record only if retention or a client's request allows it. */
+    KEPT_WITHIN_RETENTION,
+    /** A record leaves a replica's disk only after the quorum has committed its upload, or its expiry. */
+    LOCAL_UNTIL_UPLOADED,
+    /** The objects that a pointer names exist, and have each of its offsets once. */
+    BUCKET_IS_WHOLE,
+    /** An object has only committed batches. */
+    ONLY_COMMITTED_UPLOADED,
+    /** No leader writes at an offset that the bucket has. */
+    OFFSETS_USED_ONCE,
+    /** The bucket does not show records whose deletion was confirmed. */
+    DELETED_STAYS_DELETED,
+    /** A replica copies and keeps only the local part of a tiered partition. */
+    ONLY_THE_LOCAL_PART,
+    /** After the faults all records are uploaded. */
+    UPLOADS_CATCH_UP,
+    /** After a sweep the bucket has only what the manifests name. */
+    NO_LEFTOVERS,
+
     /** A check in the product's own code holds. */
     SELF_CHECK;
 

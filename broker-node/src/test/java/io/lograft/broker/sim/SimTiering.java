@@ -1,0 +1,142 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.remote.RemoteLimits;
+import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.runtime.RemoteContext;
+import io.lograft.broker.remote.runtime.RemoteLogs;
+import io.lograft.broker.remote.runtime.Uploads;
+import io.lograft.broker.remote.store.MemoryStore;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.setting.SettingTable;
+import java.util.Map;
+import java.util.Optional;
+
+/** Remote storage in one run: its settings, the troubles of its store, and an operator who turns it off and on. */
+final class SimTiering {
+    private static final String ENABLE = SettingTable.REMOTE_STORAGE.topicKey();
+    private static final String COPY_DISABLE = SettingTable.REMOTE_COPY_DISABLED.topicKey();
+    private static final String DELETE_ON_DISABLE = SettingTable.REMOTE_DELETE_ON_DISABLE.topicKey();
+    private static final Map<String, String> ON = Map.of(ENABLE, "true", COPY_DISABLE, "false");
+    private static final long CACHE_BYTES = 4 << 20;
+
+    private final SimCluster cluster;
+    private final SimWorld world;
+    private final TieringChecker checker;
+    private final SimBucket bucket;
+    private final RemoteLogs.Settings settings;
+    private final int uploadIntervalMs;
+    private final int localBytes;
+
+    /** Objects and pages are small, so that a run has many. */
+    SimTiering(SimCluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+        MemoryStore objects = new MemoryStore();
+        this.checker = new TieringChecker(cluster, objects);
+        this.bucket = new SimBucket(world, objects, checker);
+        this.settings = new RemoteLogs.Settings(
+                new RemoteLimits(
+                        world.between(600, 4_000),
+                        world.between(2, 6),
+                        world.between(200, 3_000),
+                        world.between(3_000, 10_000)),
+                world.chance(0.2) ? world.between(20_000, 60_000) : Long.MAX_VALUE,
+                world.between(0, 8_000),
+                86_400_000);
+        this.uploadIntervalMs = world.between(1_000, 3_000);
+        this.localBytes = world.between(1, 6_000);
+    }
+
+    TieringChecker checker() {
+        return checker;
+    }
+
+    SimBucket bucket() {
+        return bucket;
+    }
+
+    /** In runs that change settings, a topic may have records before its uploads begin. */
+    Map<String, String> topicSettings() {
+        return Map.of(
+                ENABLE,
+                Boolean.toString(!cluster.changesSettings() || world.chance(0.5)),
+                SettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
+                Integer.toString(uploadIntervalMs),
+                SettingTable.LOCAL_RETENTION_BYTES.topicKey(),
+                Integer.toString(localBytes));
+    }
+
+    /** Starts the uploads of a process, and returns its source for readers. */
+    ReadSource start(SimProcess process) {
+        BrokerSession session = process.member().session();
+        EventLoop loop = process.threads().loop("remote", process.machine().clock());
+        StoreCalls calls = bucket.callsOf(process);
+        RemoteContext context = new RemoteContext(
+                () -> new BrokerRef(process.brokerId(), session.brokerEpoch()),
+                session::image,
+                session::submit,
+                process.member().registry(),
+                calls,
+                loop,
+                process.threads().workers("upload-read", Uploads.RUNNING_MAX),
+                world::nextLong);
+        new RemoteLogs(context, settings, partition -> new TieringMistakes(cluster, process, partition)).start();
+        return new RemoteReads(calls, CACHE_BYTES, loop);
+    }
+
+    // ---- faults
+
+    void begin() {
+        troubleTheStore();
+        if (cluster.changesSettings()) {
+            world.after(world.between(100, 4_000), this::turnOffOrOn);
+        }
+    }
+
+    private void troubleTheStore() {
+        if (!cluster.isHealed()) {
+            bucket.changeTrouble(cluster.size());
+            world.after(world.between(100, world.chance(0.1) ? 15_000 : 2_500), this::troubleTheStore);
+        }
+    }
+
+    private void turnOffOrOn() {
+        if (cluster.isHealed()) {
+            return;
+        }
+        boolean discards = world.chance(0.3);
+        if (world.chance(0.5)) {
+            cluster.alterTopic(ON);
+        } else if (world.chance(0.3)) {
+            cluster.alterTopic(Map.of(COPY_DISABLE, "true"));
+        } else if (cluster.alterTopic(Map.of(ENABLE, "false", DELETE_ON_DISABLE, Boolean.toString(discards)))
+                && discards) {
+            cluster.userPartitions().forEach(checker::mayDiscard);
+        }
+        world.after(world.between(20, 4_000), this::turnOffOrOn);
+    }
+
+    // ---- the end
+
+    void heal() {
+        bucket.heal();
+    }
+
+    /** False while there is no controller. */
+    boolean turnOn() {
+        return cluster.alterTopic(ON);
+    }
+
+    /** What still has to be uploaded or deleted. */
+    Optional<SimulationFailure> unrest() {
+        return bucket.hasLateCalls()
+                ? Optional.of(new SimulationFailure("the store still has calls to carry out"))
+                : checker.unrest(localBytes);
+    }
+}
