@@ -13,10 +13,8 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
-import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,10 +108,7 @@ class CodecTopicsTest {
             for (Path file : files.filter(f ->
                             f.toString().contains(topic + "-0") && f.toString().endsWith(".log"))
                     .toList()) {
-                BatchReader batches = BatchReader.over(ByteBuffer.wrap(Files.readAllBytes(file)));
-                while (batches.advance()) {
-                    codecs.add(batches.batch().header().codecBits());
-                }
+                LiveSegments.headers(file).forEach(header -> codecs.add(header.codecBits()));
             }
         }
         return codecs;

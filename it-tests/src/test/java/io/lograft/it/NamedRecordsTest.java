@@ -17,9 +17,7 @@ import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
-import io.lograft.record.RecordBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,12 +98,7 @@ class NamedRecordsTest {
         try (Stream<Path> files = Files.list(partition)) {
             for (Path file :
                     files.filter(name -> name.toString().endsWith(".log")).toList()) {
-                ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-                for (int at = 0;
-                        at < bytes.limit();
-                        at += RecordBatch.at(bytes, at).sizeBytes()) {
-                    count++;
-                }
+                count += LiveSegments.headers(file).size();
             }
         }
         return count;

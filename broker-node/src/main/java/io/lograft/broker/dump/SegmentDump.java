@@ -8,12 +8,14 @@ import io.lograft.broker.dump.format.GroupDocuments;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
+import io.lograft.broker.log.state.ZerosAhead;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchValidator;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -115,6 +117,10 @@ final class SegmentDump {
                 SegmentFrames again = rereadFrame(file, frame);
                 frames = again == null ? frames : again;
                 frame = frames.frame();
+            }
+            if (suspect != null && frame.isValid() && rereadFrame(file, suspect) != null) {
+                // The broker was writing that batch over the zeros at the end of the file.
+                suspect = null;
             }
             isPastRange = !options.isVerifying() && frame.baseOffset() > options.toOffset();
             if (!isPastRange) {
@@ -293,7 +299,9 @@ final class SegmentDump {
             out.notice(path, position, nextOffset, "the file was cut here while it was read");
         } else if (surroundings.mayBeTorn(base, nextOffset)) {
             isTorn = true;
-            out.notice(path, position, nextOffset, "torn tail of " + left + " bytes: " + frames.damage());
+            if (!isWrittenAhead(file, position, left)) {
+                out.notice(path, position, nextOffset, "torn tail of " + left + " bytes: " + frames.damage());
+            }
         } else {
             out.problem(
                     path,
@@ -301,5 +309,15 @@ final class SegmentDump {
                     nextOffset,
                     frames.damage() + "; the " + left + " bytes from there on are not read");
         }
+    }
+
+    private static boolean isWrittenAhead(ReadOnlyFile file, long position, long sizeBytes) throws IOException {
+        // A batch that was torn within its header begins with zeros too.
+        if (sizeBytes < BatchHeader.SIZE_BYTES || sizeBytes > ZerosAhead.BYTES_MAX) {
+            return false;
+        }
+        ByteBuffer rest = ByteBuffer.allocate((int) sizeBytes);
+        file.read(rest, position);
+        return ZerosAhead.matches(rest.flip());
     }
 }

@@ -137,6 +137,7 @@ final class FlushLedger {
         }
         if (active.nextOffset() > flushedOffset) {
             toForce.add(active.log());
+            active.roundBegins();
         }
         toForce.addAll(unforced);
         FlushRound.Work work = new FlushRound.Work(

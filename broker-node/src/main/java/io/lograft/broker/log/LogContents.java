@@ -127,6 +127,7 @@ final class LogContents {
     void roll() throws IOException {
         Segment full = active();
         full.cutRemainsOfFailure();
+        full.cutZeros();
         full.seal();
         segments.add(Segment.create(files, full.nextOffset()));
         ledger.sealed(full, producers, epochs.lastEpoch());

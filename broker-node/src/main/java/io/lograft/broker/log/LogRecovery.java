@@ -6,6 +6,7 @@ import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
+import io.lograft.broker.log.state.ZerosAhead;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -174,8 +175,8 @@ final class LogRecovery {
             return true;
         }
         String damage = scan(segment, nextBase, isTrusted);
-        boolean isWhole = damage == null && (nextBase < 0 || segment.nextOffset() == nextBase);
-        if (isWhole) {
+        boolean endsRight = nextBase < 0 || segment.nextOffset() == nextBase;
+        if (endsRight && (damage == null || acceptZerosAhead(segment, nextBase))) {
             if (nextBase >= 0 && rebuilt.contains(segment) && lastEpoch.isPresent()) {
                 unsummarized.put(segment, lastEpoch.getAsInt());
             }
@@ -190,6 +191,21 @@ final class LogRecovery {
         segment.cutRemains();
         isChanged = true;
         return false;
+    }
+
+    /**
+     * True if the batches are followed only by {@link ZerosAhead}. The last segment keeps them until the log's
+     * first tick. A closed one has them if the power was cut before its new size was on the disk.
+     */
+    private boolean acceptZerosAhead(Segment segment, long nextBase) throws IOException {
+        if (known.isClean() || !segment.findZerosAhead()) {
+            return false;
+        }
+        if (nextBase >= 0) {
+            segment.cutZeros();
+            segment.force();
+        }
+        return true;
     }
 
     /**

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,24 @@ final class LiveDumpTest {
         assertThat(dumps.get()).isPositive();
         sample.closeCleanly();
         assertThat(Dumps.verify(root).problems()).isZero();
+    }
+
+    @Test
+    void zerosThatABrokerHasWrittenAheadAreNotWorthAWord() throws IOException {
+        SampleDirectory sample = SampleDirectory.open(root);
+        sample.flush();
+        String name = String.format(
+                Locale.ROOT,
+                "orders-0/%020d.log",
+                sample.orders.segments().getLast().baseOffset());
+        Path active = root.toPath().resolve(name);
+        Files.write(active, new byte[5_000], StandardOpenOption.APPEND);
+        assertThat(Dumps.verify(root).problems()).isZero();
+        assertThat(Dumps.verify(root).kind("notice")).noneMatch(line -> line.contains("torn"));
+
+        Files.write(active, new byte[] {1}, StandardOpenOption.APPEND);
+        assertThat(Dumps.verify(root).kind("notice")).anyMatch(line -> line.contains("torn tail of 5001 bytes"));
+        sample.closeCleanly();
     }
 
     private int dumpUntil(AtomicBoolean isDone) {

@@ -1,0 +1,25 @@
+package io.lograft.it;
+
+import io.lograft.record.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads the segments of a running broker, whose last one may end in zeros. */
+final class LiveSegments {
+    private LiveSegments() {}
+
+    static List<BatchHeader> headers(Path segment) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
+        List<BatchHeader> headers = new ArrayList<>();
+        int at = 0;
+        while (at + BatchHeader.SIZE_BYTES <= bytes.limit() && bytes.get(at + BatchHeader.MAGIC_POSITION) != 0) {
+            headers.add(BatchHeader.read(bytes, at));
+            at += headers.getLast().sizeBytes();
+        }
+        return headers;
+    }
+}
