@@ -20,7 +20,10 @@ import java.util.List;
 final class FollowerProgress {
     static final long UNKNOWN = -1;
     private static final long NO_STREAM = -1;
-    /** A new high watermark waits so long after the last message for a batch to travel with, unless consumers wait for it. */
+    /**
+     * A new high watermark waits at least so long after the last message for a batch to travel with, unless consumers wait
+     * for it. It waits until a multiple of this time, so that the high watermarks of all partitions share a message.
+     */
     static final long MARKS_PAUSE_MS = 20;
 
     private final BrokerId id;
@@ -295,7 +298,9 @@ final class FollowerProgress {
                     ? lastSentMs + Math.max(1, settings.lagTimeMaxMs() / ReadLease.RENEWALS)
                     : lastSentMs;
         }
-        return sentHighWatermark == highWatermark ? Long.MAX_VALUE : lastSentMs + MARKS_PAUSE_MS;
+        return sentHighWatermark == highWatermark
+                ? Long.MAX_VALUE
+                : (Math.ceilDiv(lastSentMs, MARKS_PAUSE_MS) + 1) * MARKS_PAUSE_MS;
     }
 
     void sending(long highWatermark, long logStart, long nowMs) {
