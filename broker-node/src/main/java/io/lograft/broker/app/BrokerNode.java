@@ -158,7 +158,7 @@ public final class BrokerNode implements AutoCloseable {
                 LocalDisk.of(
                         config.storage().directories(),
                         OpenFileLimit.openFiles(config.storage().openFilesMax())));
-        systemThreads = new SystemThreads(fatal);
+        systemThreads = new SystemThreads(transport.threads(), fatal);
         member = new ClusterMember(
                 ClusterMemberSettings.of(config, WRITE_LOOPS, storages, this::ownListener),
                 new ClusterMember.Environment(

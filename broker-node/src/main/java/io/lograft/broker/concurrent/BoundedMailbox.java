@@ -79,9 +79,9 @@ final class BoundedMailbox {
         }
     }
 
-    boolean isClosed() {
+    boolean isClosedAndEmpty() {
         synchronized (lock) {
-            return isClosed;
+            return isClosed && waiting.isEmpty();
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One thread that runs tasks one after the other: those that other threads send, and timers. Objects that belong to a
- * loop need no locks.
+ * Runs tasks one after the other: those that other threads send, and timers. Objects that belong to a loop need no
+ * locks. A loop has a thread of its own, or a {@link SharedThread}.
  *
  * <p>Tasks must not block on network, fsync or another loop. A task that throws means that one of our invariants is
  * broken: the loop gives the throwable to the fatal handler, which is expected to end the process, and stops.
@@ -23,12 +23,16 @@ public final class EventLoop implements Executor, AutoCloseable {
     private final Clock clock;
     private final BoundedMailbox mailbox;
     private final Runnable workArrived;
-    /** Of a loop without its own: the caller of {@link #runBatch} during that call, else null. */
+    /** Null for a loop that others run. */
+    private Thread ownThread;
+    /** The own one. A loop that others run has the caller of {@link #runBatch} during that call, and else null. */
     private Thread thread;
     // Owned by the loop's thread.
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Timer.ORDER);
     private final List<Runnable> afterBatch = new ArrayList<>();
-    private ArrayDeque<Runnable> spare = new ArrayDeque<>();
+    /** Out of the mailbox, and not run yet. */
+    private ArrayDeque<Runnable> taken = new ArrayDeque<>();
+
     private long timerCount;
     /** Cancelled timers are swept out at this length of the queue, as clients choose how far off some are due. */
     private int sweepAtCount = SWEEP_COUNT_MIN;
@@ -40,11 +44,12 @@ public final class EventLoop implements Executor, AutoCloseable {
      */
     public EventLoop(String name, Clock clock, int tasksMax, Consumer<Throwable> fatalHandler) {
         this(name, clock, new BoundedMailbox(tasksMax), () -> {});
-        thread = Thread.ofPlatform().name(name).daemon(true).unstarted(() -> run(fatalHandler));
+        ownThread = Thread.ofPlatform().name(name).daemon(true).unstarted(() -> run(fatalHandler));
+        thread = ownThread;
         thread.start();
     }
 
-    private EventLoop(String name, Clock clock, BoundedMailbox mailbox, Runnable workArrived) {
+    EventLoop(String name, Clock clock, BoundedMailbox mailbox, Runnable workArrived) {
         this.name = name;
         this.clock = clock;
         this.mailbox = mailbox;
@@ -58,13 +63,31 @@ public final class EventLoop implements Executor, AutoCloseable {
 
     /** Runs the waiting tasks and due timers of a loop without a thread; returns the time until it has to run again. */
     public long runBatch() {
+        return runFor(Integer.MAX_VALUE);
+    }
+
+    /** The same, but the batch ends early once it has taken so long. Its other tasks are the next batch. */
+    long runFor(long msMax) {
         thread = Thread.currentThread();
         try {
-            run(mailbox.exchange(spare));
-            return waitMs();
+            boolean isRest = !taken.isEmpty();
+            if (!isRest) {
+                taken = mailbox.exchange(taken);
+            }
+            long endMs = clock.nowMs() + msMax;
+            for (Runnable task = taken.poll(); task != null; task = clock.nowMs() < endMs ? taken.poll() : null) {
+                task.run();
+            }
+            endBatch();
+            return isRest || !taken.isEmpty() ? 0 : waitMs();
         } finally {
             thread = null;
         }
+    }
+
+    /** True once it is closed and has run all its tasks. For the thread that runs it. */
+    boolean isDone() {
+        return taken.isEmpty() && mailbox.isClosedAndEmpty();
     }
 
     public Clock clock() {
@@ -136,11 +159,14 @@ public final class EventLoop implements Executor, AutoCloseable {
     private void run(Consumer<Throwable> fatalHandler) {
         try {
             while (true) {
-                ArrayDeque<Runnable> tasks = mailbox.exchange(spare, waitMs());
-                if (tasks.isEmpty() && mailbox.isClosed()) {
+                taken = mailbox.exchange(taken, waitMs());
+                if (isDone()) {
                     return;
                 }
-                run(tasks);
+                for (Runnable task = taken.poll(); task != null; task = taken.poll()) {
+                    task.run();
+                }
+                endBatch();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -150,11 +176,7 @@ public final class EventLoop implements Executor, AutoCloseable {
         }
     }
 
-    private void run(ArrayDeque<Runnable> tasks) {
-        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            task.run();
-        }
-        spare = tasks;
+    private void endBatch() {
         runTimers();
         for (int i = 0; i < afterBatch.size(); i++) {
             afterBatch.get(i).run();
@@ -186,11 +208,11 @@ public final class EventLoop implements Executor, AutoCloseable {
     @Override
     public void close() {
         mailbox.close();
-        if (thread == null || isInLoop()) {
+        if (ownThread == null || isInLoop()) {
             return;
         }
         try {
-            thread.join(5_000);
+            ownThread.join(5_000);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,20 +1,30 @@
 package io.lograft.broker.concurrent;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /** Starts real threads, and ends all of them when it is closed. Safe for use by several threads. */
 public final class SystemThreads implements ThreadSource, AutoCloseable {
     private static final int LOOP_TASKS_MAX = 20_000;
 
+    private final List<ScheduledExecutorService> networkThreads;
     private final Consumer<Throwable> fatal;
     private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
+    private final List<SharedThread> sharedThreads = new CopyOnWriteArrayList<>();
     private final List<Workers> pools = new CopyOnWriteArrayList<>();
 
     /** {@code fatal} gets the throwable of a task, and is expected to end the process. */
     public SystemThreads(Consumer<Throwable> fatal) {
+        this(List.of(), fatal);
+    }
+
+    /** The same, with threads for {@link #networkLoops}. They must run until this is closed. */
+    public SystemThreads(List<ScheduledExecutorService> networkThreads, Consumer<Throwable> fatal) {
+        this.networkThreads = List.copyOf(networkThreads);
         this.fatal = fatal;
     }
 
@@ -23,6 +33,20 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
         EventLoop loop = new EventLoop(name, clock, LOOP_TASKS_MAX, fatal);
         loops.add(loop);
         return loop;
+    }
+
+    /** Each network thread runs one of the loops. Any further loops get threads of their own. */
+    @Override
+    public EventLoopGroup networkLoops(String name, int count, Clock clock) {
+        Iterator<ScheduledExecutorService> free = networkThreads.iterator();
+        return new EventLoopGroup(
+                name, count, numbered -> free.hasNext() ? loopOn(free.next(), numbered, clock) : loop(numbered, clock));
+    }
+
+    private EventLoop loopOn(ScheduledExecutorService thread, String name, Clock clock) {
+        SharedThread shared = new SharedThread(name, clock, LOOP_TASKS_MAX, thread, fatal);
+        sharedThreads.add(shared);
+        return shared.loop();
     }
 
     @Override
@@ -38,6 +62,7 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
     @Override
     public void close() {
         loops.forEach(EventLoop::close);
+        sharedThreads.forEach(SharedThread::close);
         pools.forEach(Workers::close);
     }
 }

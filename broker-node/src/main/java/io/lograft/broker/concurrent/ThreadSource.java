@@ -10,6 +10,11 @@ public interface ThreadSource {
         return new EventLoopGroup(name, count, numbered -> loop(numbered, clock));
     }
 
+    /** Loops whose work comes from the network and goes back to it. They may run on the network's threads. */
+    default EventLoopGroup networkLoops(String name, int count, Clock clock) {
+        return loops(name, count, clock);
+    }
+
     /** For tasks that may block. With a count of one they run in their order. */
     Executor workers(String name, int count);
 

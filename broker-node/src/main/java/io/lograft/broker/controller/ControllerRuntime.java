@@ -46,6 +46,7 @@ final class ControllerRuntime implements CommittedListener {
     private final EventLoop loop;
     private final ControllerSettings settings;
     private final BrokerProbe probe;
+    private final Hearing hearing;
     private final Function<MetadataCommand, CompletableFuture<CommandReply>> commands;
     private final BrokerLiveness liveness;
     private final ClockSurvey clocks = new ClockSurvey();
@@ -68,12 +69,14 @@ final class ControllerRuntime implements CommittedListener {
             EventLoop loop,
             ControllerSettings settings,
             BrokerProbe probe,
+            Hearing hearing,
             Function<MetadataCommand, CompletableFuture<CommandReply>> commands) {
         this.self = self;
         this.commands = commands;
         this.loop = loop;
         this.settings = settings;
         this.probe = probe;
+        this.hearing = hearing;
         this.liveness = new BrokerLiveness(settings.liveness());
         this.proposals = CommandBatches.of(
                 loop, IsrProposal::partition, MetadataCommand.AlterIsr::new, this::submit, SessionPeer::refuseProposal);
@@ -198,13 +201,13 @@ final class ControllerRuntime implements CommittedListener {
 
     private void tick() {
         if (isController) {
-            List<LivenessEffect> effects = new ArrayList<>();
             liveness.suspect()
                     .filter(this::hasVoterAnswered)
                     .ifPresent(former ->
                             liveness.voterAnswered(former, loop.clock().nowMs()));
-            liveness.tick(loop.clock().nowMs(), effects);
-            execute(effects);
+            if (liveness.nextDeadlineMs() <= loop.clock().nowMs()) {
+                hearing.whenAllIsHeard(this::fenceOverdue);
+            }
             return;
         }
         Quorum voting = quorum;
@@ -248,10 +251,18 @@ final class ControllerRuntime implements CommittedListener {
     }
 
     /** Hands over where other voters are there, but no broker finds this controller. */
+    private void fenceOverdue(long heardUntilMs) {
+        if (isController) {
+            List<LivenessEffect> effects = new ArrayList<>();
+            liveness.tick(heardUntilMs, effects);
+            execute(effects);
+        }
+    }
+
     private void handOverIfUnreachable() {
         Quorum voting = quorum;
         boolean isLeading = isController && voting != null;
-        boolean isReached = sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
+        boolean isReached = !hearing.isHeldUp() && sessions.keySet().stream().anyMatch(broker -> !broker.equals(self));
         List<BrokerId> successors = isLeading && !isReached
                 ? voting.status().successors().stream()
                         .map(QuorumStatus.VoterStatus::broker)
@@ -261,9 +272,12 @@ final class ControllerRuntime implements CommittedListener {
                 isLeading, isReached, !successors.isEmpty(), loop.clock().nowMs())) {
             LOG.warn(
                     "handing over as the controller: no other broker reaches {}, though voters {} answer on their Raft"
-                            + " ports; check listeners and advertised.address of this broker",
+                            + " ports; {}",
                     describeSelf(),
-                    successors);
+                    successors,
+                    hearing.isHeldUp()
+                            ? "a network thread of this broker is blocked, so check its disks"
+                            : "check listeners and advertised.address of this broker");
             var unused = voting.handOver(HAND_OVER_MS);
         }
     }

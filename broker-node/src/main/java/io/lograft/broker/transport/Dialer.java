@@ -6,4 +6,9 @@ import io.grpc.ManagedChannel;
 @FunctionalInterface
 public interface Dialer {
     ManagedChannel channel(String host, int port);
+
+    /** For heartbeats: its channels use a thread that writes no log, so no disk holds them up. */
+    default Dialer undisturbed() {
+        return this;
+    }
 }

@@ -21,6 +21,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -31,15 +32,22 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.AsciiString;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
- * The network threads of one broker and the settings that all its servers and channels share: one event-loop group for
- * everything, callbacks on its threads ({@code directExecutor}: so callbacks decode and hand over, they never block).
+ * The network threads of one broker, and the settings that all its servers and channels share. One group of threads
+ * serves everything but the broker's heartbeats, and runs the partitions' loops too. Callbacks come on these threads
+ * ({@code directExecutor}), so they decode and hand over, and never block.
  */
 public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Greatest size of one gRPC message from a client, in bytes. */
@@ -70,6 +78,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     private final Duration lookInterval;
     private final ProxiedAddresses proxiedAddresses = new ProxiedAddresses();
     private final EventLoopGroup eventLoops;
+    private final EventLoopGroup heartbeatLoop;
     private final ChannelFactory<ServerChannel> serverSockets;
     private final ChannelFactory<Channel> sockets;
 
@@ -107,15 +116,38 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         this.lookInterval = lookInterval;
         this.tls = tls;
         this.dialling = dialling;
+        IoHandlerFactory polling;
         if (Epoll.isAvailable()) {
-            eventLoops = new MultiThreadIoEventLoopGroup(threads, EpollIoHandler.newFactory());
+            polling = EpollIoHandler.newFactory();
             serverSockets = EpollServerSocketChannel::new;
             sockets = EpollSocketChannel::new;
         } else {
-            eventLoops = new MultiThreadIoEventLoopGroup(threads, NioIoHandler.newFactory());
+            polling = NioIoHandler.newFactory();
             serverSockets = NioServerSocketChannel::new;
             sockets = NioSocketChannel::new;
         }
+        eventLoops = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("network"), polling);
+        heartbeatLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("heartbeat"), polling);
+    }
+
+    /** The network threads, for loops that share them. */
+    public List<ScheduledExecutorService> threads() {
+        List<ScheduledExecutorService> threads = new ArrayList<>();
+        eventLoops.forEach(threads::add);
+        return threads;
+    }
+
+    /** Runs the task on a network thread, once each of them has read the messages that have arrived by now. */
+    public void afterSocketsAreRead(Runnable task) {
+        List<ScheduledExecutorService> threads = threads();
+        AtomicInteger unread = new AtomicInteger(threads.size());
+        Runnable read = () -> {
+            if (unread.decrementAndGet() == 0) {
+                task.run();
+            }
+        };
+        // A thread polls its sockets before it runs a task that it has scheduled itself.
+        threads.forEach(thread -> thread.execute(() -> thread.schedule(read, 0, TimeUnit.MILLISECONDS)));
     }
 
     /** A builder for a server that listens at the address. */
@@ -194,8 +226,17 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      */
     @Override
     public ManagedChannel channel(String host, int port) {
+        return channel(host, port, eventLoops);
+    }
+
+    @Override
+    public Dialer undisturbed() {
+        return (host, port) -> channel(host, port, heartbeatLoop);
+    }
+
+    private ManagedChannel channel(String host, int port, EventLoopGroup threads) {
         return dialling.apply(Http2Tuning.applyTo(HostChannels.to(host, port), sockets))
-                .eventLoopGroup(eventLoops)
+                .eventLoopGroup(threads)
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .directExecutor()
@@ -209,6 +250,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Ends the network threads; servers and channels must have been shut down before. */
     @Override
     public void close() {
-        eventLoops.shutdownGracefully(0, 1_000, TimeUnit.MILLISECONDS).awaitUninterruptibly(2_000);
+        Stream.of(eventLoops, heartbeatLoop)
+                .map(threads -> threads.shutdownGracefully(0, 1_000, TimeUnit.MILLISECONDS))
+                .toList()
+                .forEach(ended -> ended.awaitUninterruptibly(2_000));
     }
 }

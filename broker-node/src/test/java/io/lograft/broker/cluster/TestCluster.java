@@ -80,10 +80,15 @@ final class TestCluster implements AutoCloseable {
         this(root, voterCount, QuorumTimings.several(), SESSION_TIMEOUT_MS);
     }
 
+    /** With a quorum that keeps its leader even where the machine stands still for seconds. */
+    static TestCluster withSessionTimeout(Path root, int voterCount, long sessionTimeoutMs) throws IOException {
+        QuorumTimings timings = new QuorumTimings(3_000, 6_000, 100, 250, 30_000, 10_000, 600_000);
+        return new TestCluster(root, voterCount, timings, sessionTimeoutMs);
+    }
+
     /** With times that do not run out even where the machine stands still for seconds. */
     static TestCluster patient(Path root, int voterCount) throws IOException {
-        QuorumTimings timings = new QuorumTimings(3_000, 6_000, 100, 250, 30_000, 10_000, 600_000);
-        return new TestCluster(root, voterCount, timings, 20_000);
+        return withSessionTimeout(root, voterCount, 20_000);
     }
 
     private TestCluster(Path root, int voterCount, QuorumTimings timings, long sessionTimeoutMs) throws IOException {
@@ -201,7 +206,7 @@ final class TestCluster implements AutoCloseable {
         final int id;
         final ConcurrentLinkedQueue<String> events = new ConcurrentLinkedQueue<>();
         final ConcurrentLinkedQueue<Throwable> fatal = new ConcurrentLinkedQueue<>();
-        private final GrpcTransport transport = new GrpcTransport(1);
+        final GrpcTransport transport = new GrpcTransport(1);
         final EventLoop loop;
         private final Server server;
         private final PeerChannels peers;
@@ -243,7 +248,7 @@ final class TestCluster implements AutoCloseable {
                             voters,
                             new SessionConfig.Limits(200, sessionTimeoutMs, 30_000, LOST_MAX)),
                     loop,
-                    transport,
+                    transport.undisturbed(),
                     this,
                     Interceptor.none());
         }

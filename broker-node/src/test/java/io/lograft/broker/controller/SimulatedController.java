@@ -33,7 +33,7 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
         BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
         Function<MetadataCommand, CompletableFuture<CommandReply>> commands =
                 command -> quorum.orElseThrow().submit(command);
-        runtime = new ControllerRuntime(self, loop, SETTINGS, probe, commands);
+        runtime = new ControllerRuntime(self, loop, SETTINGS, probe, Hearing.perfect(loop), commands);
         quorum.ifPresent(runtime::quorumStarted);
         service =
                 new ControllerServiceApi(self, loop, runtime, new Registrations(runtime, loop, probe, commands), this);

@@ -115,7 +115,8 @@ public final class ClusterMember {
         loop = environment.threads().loop("metadata", environment.clock());
         readiness = new BrokerReadiness(self);
         StartupRelay relay = new StartupRelay(readiness, clocks, environment.voters(), environment.fatal());
-        session = new BrokerSession(settings.session(), loop, environment.dialer(), relay, interceptors.session());
+        session = new BrokerSession(
+                settings.session(), loop, environment.dialer().undisturbed(), relay, interceptors.session());
         readiness.laggingFrom(() -> LaggingReplicas.describe(session.image(), self));
         peers = new PeerChannels(environment.dialer(), new ImageFacts(session::image)::address);
         leaders = new LeaderConnections(loop, peers, registry, this::hello);
@@ -138,7 +139,7 @@ public final class ClusterMember {
 
     private void addDirectories(Environment environment, Interceptors interceptors) {
         ThreadSource threads = environment.threads();
-        EventLoopGroup loops = threads.loops("partition", settings.partitionLoops(), clocks);
+        EventLoopGroup loops = threads.networkLoops("partition", settings.partitionLoops(), clocks);
         Executor flushThreads = threads.workers("flush", FLUSH_THREADS);
         ClusterProposals proposals = new MetadataProposals(settings.session().broker(), session);
         ReplicaHost.Settings ofHosts = new ReplicaHost.Settings(

@@ -17,11 +17,11 @@ public record Resources(int cores, long heapBytesMax) {
     }
 
     /**
-     * For the network and for partitions, each. A batch passes one of both; more of them than cores only part what could
-     * be sent together.
+     * The network threads, each of which runs a loop of partitions. One core is left for fsyncs and fetches, as a further
+     * thread would only part what could be sent together.
      */
     public int writeLoops() {
-        return loops() / 2;
+        return loops() - 1;
     }
 
     /** The line for the broker's log. */
@@ -30,7 +30,7 @@ public record Resources(int cores, long heapBytesMax) {
                 .map(MemoryManagerMXBean::getName)
                 .collect(Collectors.joining(", "));
         return "cores: " + cores + "; heap: up to " + (heapBytesMax >> 20) + " MiB, collected by " + collectors
-                + "; threads for the network and for partitions: " + writeLoops() + " each, for fetches, groups and"
+                + "; threads for the network and its partitions: " + writeLoops() + ", for fetches, groups and"
                 + " codecs: " + loops() + " each";
     }
 }

@@ -1,0 +1,45 @@
+package io.lograft.broker.controller;
+
+import io.lograft.broker.concurrent.EventLoop;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+
+/**
+ * Tells a silent broker from a controller that does not listen. Heartbeats arrive on network threads, which also write the
+ * logs, so a slow disk can hold them up. Silence therefore counts only up to a moment after which all these threads have
+ * read their sockets. Owned by: controller loop.
+ */
+final class Hearing {
+    private final EventLoop loop;
+    private final Executor afterArrived;
+    private boolean isWaiting;
+
+    /** {@code afterArrived} runs a task on the loop, once that has handled all messages that have arrived by the call. */
+    Hearing(EventLoop loop, Executor afterArrived) {
+        this.loop = loop;
+        this.afterArrived = afterArrived;
+    }
+
+    /** For a network that nothing holds up. */
+    static Hearing perfect(EventLoop loop) {
+        return new Hearing(loop, Runnable::run);
+    }
+
+    /** Gives the present time to the judge, once all is heard that has arrived by now. Does nothing while a judge waits. */
+    void whenAllIsHeard(LongConsumer judge) {
+        if (isWaiting) {
+            return;
+        }
+        long askedMs = loop.clock().nowMs();
+        isWaiting = true;
+        afterArrived.execute(() -> {
+            isWaiting = false;
+            judge.accept(askedMs);
+        });
+    }
+
+    /** True while a network thread has yet to read its sockets. */
+    boolean isHeldUp() {
+        return isWaiting;
+    }
+}
