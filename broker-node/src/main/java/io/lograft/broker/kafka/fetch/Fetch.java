@@ -167,6 +167,7 @@ final class Fetch {
         }
         answer.setCurrentLeader(
                 new LeaderIdAndEpoch().setLeaderId(leader.get().value()).setLeaderEpoch(leaderEpoch));
+        // The rack must be that of Metadata. Java's consumer otherwise sees two brokers, whose fetches void each other.
         if (call.version() >= LEADERS_WITH_ADDRESSES
                 && response.nodeEndpoints().find(leader.get().value()) == null) {
             environment
@@ -176,7 +177,8 @@ final class Fetch {
                             .add(new NodeEndpoint()
                                     .setNodeId(leader.get().value())
                                     .setHost(address.host())
-                                    .setPort(address.port())));
+                                    .setPort(address.port())
+                                    .setRack(environment.cluster().rack(leader.get()))));
         }
     }
 

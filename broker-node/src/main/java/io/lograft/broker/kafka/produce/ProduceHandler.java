@@ -237,7 +237,8 @@ public final class ProduceHandler implements RequestHandler {
                                 .add(new NodeEndpoint()
                                         .setNodeId(leader.value())
                                         .setHost(address.host())
-                                        .setPort(address.port()));
+                                        .setPort(address.port())
+                                        .setRack(cluster.rack(leader)));
                     }
                 }
             });

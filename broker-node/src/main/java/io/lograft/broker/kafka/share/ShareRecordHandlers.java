@@ -108,7 +108,8 @@ public final class ShareRecordHandlers {
                         .add(new ShareFetchResponseData.NodeEndpoint()
                                 .setNodeId(leader.id())
                                 .setHost(address.host())
-                                .setPort(address.port())));
+                                .setPort(address.port())
+                                .setRack(rack(leader))));
     }
 
     public void acknowledge(Call call) {
@@ -148,7 +149,12 @@ public final class ShareRecordHandlers {
                         .add(new ShareAcknowledgeResponseData.NodeEndpoint()
                                 .setNodeId(leader.id())
                                 .setHost(address.host())
-                                .setPort(address.port())));
+                                .setPort(address.port())
+                                .setRack(rack(leader))));
+    }
+
+    private String rack(Leader leader) {
+        return environment.cluster().rack(new BrokerId(leader.id()));
     }
 
     private int leaseMs(ShareAsk ask) {

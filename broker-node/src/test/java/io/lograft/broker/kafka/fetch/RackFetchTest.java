@@ -15,6 +15,7 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
 import io.lograft.broker.kafka.connection.CertifiedUser;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.replica.ReaderState;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
@@ -85,6 +86,17 @@ final class RackFetchTest {
 
         assertThat(answer.errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
         assertThat(answer.preferredReadReplica()).isEqualTo(-1);
+    }
+
+    @Test
+    void aRefusalNamesTheLeaderWithItsRack() {
+        announceOthersAddress();
+        FetchRequestData request = request(FOLLOWED, 0, "");
+        request.topics().getFirst().setTopicId(KafkaCluster.uuid(FOLLOWED.topic()));
+
+        FetchResponseData answer = broker.exchange(client, ApiKeys.FETCH.latestVersion(), request);
+
+        assertThat(answer.nodeEndpoints().find(OTHER.value()).rack()).isEqualTo("there");
     }
 
     @Test
