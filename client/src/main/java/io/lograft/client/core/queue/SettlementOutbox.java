@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 final class SettlementOutbox<R extends HeldRecord> {
     private static final long RETRY_AFTER_MS = 100;
 
-    record Entry<R extends HeldRecord>(R record, WorkerVerdict verdict) {
+    /** {@code sequence} tells which of two entries about one offset is the later. */
+    record Entry<R extends HeldRecord>(long sequence, R record, WorkerVerdict verdict) {
         boolean isRenewal() {
             return verdict.kind() == WorkerVerdict.Kind.RENEW;
         }
@@ -35,13 +36,14 @@ final class SettlementOutbox<R extends HeldRecord> {
     private final Map<PartitionId, Waiting<R>> waiting = new HashMap<>();
     private final Map<Long, Sent<R>> sent = new HashMap<>();
     private long lastNumber;
+    private long lastSequence;
 
     SettlementOutbox(HeldRecords<R> held) {
         this.held = held;
     }
 
     void add(R record, WorkerVerdict verdict) {
-        waitingOf(record.partition).entries.add(new Entry<>(record, verdict));
+        waitingOf(record.partition).entries.add(new Entry<>(++lastSequence, record, verdict));
     }
 
     private Waiting<R> waitingOf(PartitionId partition) {
@@ -56,7 +58,7 @@ final class SettlementOutbox<R extends HeldRecord> {
         sent.values().removeIf(one -> {
             boolean isMeant = one.partition().equals(partition);
             if (isMeant) {
-                next.entries.addAll(0, one.entries());
+                next.entries.addAll(one.entries());
             }
             return isMeant;
         });
@@ -73,7 +75,7 @@ final class SettlementOutbox<R extends HeldRecord> {
     }
 
     void sendAgain(Sent<R> failed, long nowMs) {
-        waitingOf(failed.partition()).entries.addAll(0, failed.entries());
+        waitingOf(failed.partition()).entries.addAll(failed.entries());
         startOverLater(failed.partition(), nowMs);
     }
 
@@ -114,7 +116,8 @@ final class SettlementOutbox<R extends HeldRecord> {
     /** Sorts by offset, and leaves out what was said about a lease that has ended, as it would hit the next lease. */
     private List<Entry<R>> current(List<Entry<R>> entries, List<WorkerEffect<R>> effects) {
         entries.removeIf(entry -> entry.isRenewal() && !entry.record().isHeld());
-        entries.sort(Comparator.comparingLong(entry -> entry.record().offset));
+        entries.sort(Comparator.<Entry<R>>comparingLong(entry -> entry.record().offset)
+                .thenComparingLong(Entry::sequence));
         List<Entry<R>> current = new ArrayList<>(entries.size());
         for (int at = 0; at < entries.size(); at++) {
             Entry<R> entry = entries.get(at);

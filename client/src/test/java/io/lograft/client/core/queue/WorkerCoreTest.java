@@ -156,6 +156,20 @@ class WorkerCoreTest {
     }
 
     @Test
+    void ofTwoUnconfirmedDeliveriesOfARecordTheLaterOneIsSettled() {
+        arrive("a");
+        core.settle(next(), RETRY, nowMs);
+        poll();
+        arrive("a");
+        core.settle(next(), WorkerVerdict.ACK, nowMs);
+        poll();
+
+        core.disconnected(1, nowMs);
+        nowMs += 200;
+        assertThat(poll()).contains("0 LEASE_LOST", "to 1: reclaim 0-0 ACK 0-0");
+    }
+
+    @Test
     void aRunningRecordIsRenewedOnlyIfAskedAndIsLostWithoutThat() {
         arrive("a");
         HeldRecord record = next();
