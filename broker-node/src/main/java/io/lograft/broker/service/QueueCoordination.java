@@ -20,7 +20,10 @@ public interface QueueCoordination {
     /** The outcome of a call about a whole queue, and the names of the topics that the queue had started on. */
     record QueueTopics(ErrorCode error, String message, List<String> topics) {}
 
-    /** Opens a session, which must be closed. A partition starts by {@code share.auto.offset.reset} when first used. */
+    /**
+     * Opens a session, which must be closed. A partition starts by {@code share.auto.offset.reset} when first used, if
+     * {@link QueueNames} confirms that the queue exists.
+     */
     QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener);
 
     /** Takes the command to the partition's leader, on whichever broker that is. Makes one attempt. */

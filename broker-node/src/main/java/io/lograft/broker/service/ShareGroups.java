@@ -27,7 +27,11 @@ public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
 
     /** Refuses the name of a consumer group. */
     public CompletableFuture<GroupReply> describe(String queue) {
-        return ask(new GroupRequest.Describe(queue)).thenApply(reply -> switch (reply) {
+        return describe(groups, queue);
+    }
+
+    static CompletableFuture<GroupReply> describe(GroupCoordination groups, String queue) {
+        return ask(groups, new GroupRequest.Describe(queue)).thenApply(reply -> switch (reply) {
             case GroupReply.Described found
             when found.description().kind() != GroupKind.SHARE -> GroupReply.Refused.noShareGroup(queue);
             case GroupReply.Refused refused
@@ -47,7 +51,9 @@ public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
                 queues.setting(queue, SettingTable.SHARE_SESSION),
                 queues.setting(queue, SettingTable.SHARE_HEARTBEAT),
                 queues.setting(queue, SettingTable.SHARE_MEMBERS_MAX));
-        return ask(new GroupRequest.ShareHeartbeat(queue, member, epoch, topics, kind == WorkerKind.NATIVE, limits));
+        return ask(
+                groups,
+                new GroupRequest.ShareHeartbeat(queue, member, epoch, topics, kind == WorkerKind.NATIVE, limits));
     }
 
     /** Makes a change if the queue has no members, and lets none join meanwhile. */
@@ -76,11 +82,11 @@ public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
     }
 
     private CompletableFuture<GroupReply> change(String queue, Step step) {
-        return ask(new GroupRequest.ChangeShareGroup(queue, step));
+        return ask(groups, new GroupRequest.ChangeShareGroup(queue, step));
     }
 
     /** No request of a share group waits, so the end of its connection does not matter. */
-    private CompletableFuture<GroupReply> ask(GroupRequest request) {
+    private static CompletableFuture<GroupReply> ask(GroupCoordination groups, GroupRequest request) {
         return groups.handle(request, new CompletableFuture<>());
     }
 }

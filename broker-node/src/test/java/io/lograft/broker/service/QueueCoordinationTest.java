@@ -136,6 +136,36 @@ final class QueueCoordinationTest {
     }
 
     @Test
+    void noStateArisesUnderANameThatIsNoQueue() {
+        cluster.queueCoordinator = storeBroker;
+        cluster.queueExistence = new QueueNames.Existence(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "a consumer group");
+        produce("a");
+
+        assertThat(cluster.await(fetch(worker("one"))))
+                .extracting(Acquired::error)
+                .containsExactly(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+        assertThat(cluster.await(elsewhere().command(QUEUE, new PartitionId(topic, 0), new QueueCommand.Start()))
+                        .error())
+                .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+        assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
+
+        cluster.queueExistence = QueueNames.Existence.CONFIRMED;
+        cluster.pass(1_000);
+        assertThat(take(worker("one")).first()).isZero();
+    }
+
+    @Test
+    void aPartitionThatHasStartedIsServedWithoutTheCoordinator() {
+        produce("a");
+        take(worker("one"));
+
+        cluster.queueExistence = new QueueNames.Existence(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no leader");
+        cluster.restartAll();
+
+        assertThat(take(worker("two")).first()).isZero();
+    }
+
+    @Test
     void confirmedSettlementsSurviveARestartOfLeaderAndStore() {
         produce("a");
         produce("b");

@@ -16,6 +16,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
@@ -90,6 +91,11 @@ final class TransactionalCluster implements Clock {
     Predicate<Object> isLost = request -> false;
 
     int callCount;
+
+    /** The broker that is asked whether a queue exists. If it is null, each broker answers that itself. */
+    BrokerId queueCoordinator;
+
+    QueueNames.Existence queueExistence = QueueNames.Existence.CONFIRMED;
 
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> this.hasWork = true);
     private final EventLoopGroup loops = new OneLoop().loops("all", 1, this);
@@ -191,7 +197,14 @@ final class TransactionalCluster implements Clock {
         LeaderOffsets offsets = new LeaderOffsets(registry, facts, barrier, loop);
         return QueueLeaders.attach(
                 new QueueLeaders.Cluster(
-                        self, metadata::image, broker -> Optional.of(new Link(broker)), topic(InternalTopic.QUEUES)),
+                        self,
+                        metadata::image,
+                        broker -> Optional.of(new Link(broker)),
+                        topic(InternalTopic.QUEUES),
+                        new QueueNames(
+                                queue -> new CoordinatorLocation.Found(
+                                        queueCoordinator == null ? self : queueCoordinator),
+                                queue -> CompletableFuture.completedFuture(queueExistence))),
                 new QueueLeaders.Local(
                         new ProduceIntake.Environment(registry, facts, loops),
                         new PartitionReader(registry, facts, new ReadJudge(facts, barrier), offsets, ReadSource.LOCAL),

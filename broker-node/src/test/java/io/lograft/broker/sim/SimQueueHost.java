@@ -2,6 +2,7 @@ package io.lograft.broker.sim;
 
 import io.grpc.BindableService;
 import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Demand;
@@ -13,6 +14,7 @@ import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.WorkerKind;
 import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.broker.service.QueueNames;
 import io.lograft.broker.service.QueueWorker;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.TopicDefaults;
@@ -47,8 +49,13 @@ final class SimQueueHost {
                 member.session()::image,
                 create -> CompletableFuture.completedFuture(CommandReply.OK),
                 new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+        // The simulator has no share groups, so each broker confirms the queue's name.
+        QueueNames names = new QueueNames(
+                queue -> new CoordinatorLocation.Found(process.brokerId()),
+                queue -> CompletableFuture.completedFuture(QueueNames.Existence.CONFIRMED));
         queues = QueueLeaders.attach(
-                new QueueLeaders.Cluster(process.brokerId(), member.session()::image, member.peers()::channelTo, topic),
+                new QueueLeaders.Cluster(
+                        process.brokerId(), member.session()::image, member.peers()::channelTo, topic, names),
                 new QueueLeaders.Local(
                         process.front().intakes(),
                         process.front().reader(),

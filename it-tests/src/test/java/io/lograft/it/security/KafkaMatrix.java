@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueKeys;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -25,12 +28,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -209,28 +209,9 @@ abstract class KafkaMatrix {
         TopicId id = Matrix.prepare(cluster);
         AccessRule read = AccessRule.allow("worker", Operation.READ, Matrix.TOPIC);
         cluster.put(read, AccessRule.allow("worker", Operation.READ, "group:jobs"));
-        Map<String, String> fetch = new HashMap<>(Map.of(
-                "*", "jobs",
-                "topic_id", new Uuid(id.high(), id.low()).toString(),
-                "max_records", "1",
-                "max_wait_ms", "200",
-                "acknowledgement_batches", "none",
-                "forgotten_topics_data", "none"));
-        try (Admin admin = Admin.create(cluster.kafkaSettings(cluster.files.root()))) {
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.GROUP, "jobs"),
-                            Stream.of(
-                                            new ConfigEntry("share.auto.offset.reset", "earliest"),
-                                            new ConfigEntry("share.record.lock.duration.ms", "3600000"))
-                                    .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
-                                    .toList()))
-                    .all()
-                    .get();
-            Eventually.holds(
-                    Operator.WAIT,
-                    "broker 1 knows the group's settings",
-                    () -> fetchNothing(fetch).contains("3600000"));
-        }
+        Map<String, String> fetch = shareFetch("jobs", id);
+        cluster.admin().queues().create(NewQueue.of("jobs", Matrix.TOPIC).withSetting(QueueKeys.LEASE, "3600000"));
+        cluster.settle();
 
         try (KafkaWire worker = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.certified("worker"));
                 KafkaWire other = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.files.root())) {
@@ -244,13 +225,25 @@ abstract class KafkaMatrix {
         }
     }
 
-    /** Asks for no records, so that the queue does not start. */
-    private String fetchNothing(Map<String, String> fetch) throws Exception {
-        Map<String, String> fields = new HashMap<>(fetch);
-        fields.putAll(Map.of("max_records", "0", "member_id", "idle"));
+    @Test
+    void aShareFetchStartsNoQueueUnderTheNameOfAConsumerGroup() throws Exception {
+        TopicId id = Matrix.prepare(cluster);
+        cluster.admin().admin().groups().alter("readers", Map.of(new TopicPartition(Matrix.TOPIC, 0), 0L));
+
         try (KafkaWire wire = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.files.root())) {
-            return wire.ask(ApiKeys.SHARE_FETCH, (short) 2, fields).toString();
+            assertThat(fetchUntil(wire, shareFetch("readers", id), "errorCode=3,"))
+                    .doesNotContain("firstOffset");
         }
+    }
+
+    private static Map<String, String> shareFetch(String group, TopicId topic) {
+        return new HashMap<>(Map.of(
+                "*", group,
+                "topic_id", new Uuid(topic.high(), topic.low()).toString(),
+                "max_records", "1",
+                "max_wait_ms", "200",
+                "acknowledgement_batches", "none",
+                "forgotten_topics_data", "none"));
     }
 
     private static String fetchUntil(KafkaWire wire, Map<String, String> fields, String text) {

@@ -19,6 +19,7 @@ import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.QueueNames;
 import io.lograft.broker.service.ShareGroups;
 import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
@@ -72,6 +73,7 @@ public record SharedServices(
                 new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec());
         PartitionReader reader = new PartitionReader(
                 parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, remote);
+        GroupCoordination groups = new GroupCoordination(parts.coordinators(), offsetsTopic, barrier);
         return new SharedServices(
                 state,
                 new LocalReplicas(parts.registry(), parts.facts()),
@@ -81,12 +83,13 @@ public record SharedServices(
                 producerIds,
                 reader,
                 offsets,
-                new GroupCoordination(parts.coordinators(), offsetsTopic, barrier),
+                groups,
                 new TransactionCoordination(
                         transactions, parts.coordinators(), parts.registry(), producerIds, session::image),
                 transactions,
                 queues(
                         parts,
+                        QueueNames.of(groups, offsetsTopic),
                         new QueueLeaders.Local(
                                 intakes,
                                 reader,
@@ -127,7 +130,7 @@ public record SharedServices(
         return new ShareGroups(groups, queues);
     }
 
-    private static QueueLeaders queues(NodeServices.Parts parts, QueueLeaders.Local local) {
+    private static QueueLeaders queues(NodeServices.Parts parts, QueueNames names, QueueLeaders.Local local) {
         BrokerSession session = parts.session();
         QueueSettings settings = new QueueSettings(parts.settings()::startedWith);
         CoordinatorTopic topic = new CoordinatorTopic(
@@ -140,7 +143,8 @@ public record SharedServices(
                         settings.ofBroker(SettingTable.SHARE_STATE_SEGMENT_BYTES),
                         parts.config().topics()));
         QueueLeaders queues = QueueLeaders.attach(
-                new QueueLeaders.Cluster(parts.config().brokerId(), session::image, parts.peers()::channelTo, topic),
+                new QueueLeaders.Cluster(
+                        parts.config().brokerId(), session::image, parts.peers()::channelTo, topic, names),
                 local,
                 settings);
         session.addListener(queues::imageChanged);

@@ -123,6 +123,11 @@ public final class KafkaErrors {
                             ErrorCode.DISK_FULL,
                             ErrorCode.NOT_COORDINATOR,
                             ErrorCode.COORDINATOR_NOT_AVAILABLE)),
+            // The queue was deleted while its member was away. The member fetches again until its heartbeat tells it.
+            new Rule(
+                    Set.of(SHARE_FETCH, SHARE_ACKNOWLEDGE),
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    Set.of(ErrorCode.UNKNOWN_GROUP, ErrorCode.INCONSISTENT_GROUP_PROTOCOL)),
             // Clients that are older than OFFSET_NOT_AVAILABLE know this code too.
             new Rule(
                     OFFSET_LOOKUPS,

@@ -17,6 +17,7 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.QueueCoordination;
+import io.lograft.broker.service.QueueNames;
 import io.lograft.broker.service.QueueWorker;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.PartitionReader;
@@ -62,7 +63,8 @@ public final class QueueLeaders implements QueueCoordination {
             BrokerId self,
             Supplier<ClusterImage> image,
             Function<BrokerId, Optional<? extends Channel>> channels,
-            CoordinatorTopic topic) {}
+            CoordinatorTopic topic,
+            QueueNames names) {}
 
     /**
      * The parts of this broker.
@@ -79,6 +81,7 @@ public final class QueueLeaders implements QueueCoordination {
 
     private final QueueContext context;
     private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
+    private final QueueNames queueNames;
     private final BindableService peerService;
 
     /** Each entry is used and changed only on the loop of its queue. */
@@ -101,6 +104,7 @@ public final class QueueLeaders implements QueueCoordination {
                 local.loops(),
                 () -> true,
                 cluster.image());
+        queueNames = cluster.names();
         peerService = new QueuePeerApi(cluster.image(), this::answer);
     }
 
@@ -226,6 +230,13 @@ public final class QueueLeaders implements QueueCoordination {
         CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
         if (request.hasDeadLetters()) {
             appendDeadLetters(request, answer);
+        } else if (request.hasCheckName()) {
+            return queueNames
+                    .check()
+                    .apply(request.getQueue())
+                    .thenApply(found -> found.error() == ErrorCode.NONE
+                            ? AskAboutQueueResponse.getDefaultInstance()
+                            : QueueMessages.refusal(found.error(), found.message()));
         } else if (request.hasReminder()) {
             onLoop(request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));
             answer.complete(AskAboutQueueResponse.getDefaultInstance());

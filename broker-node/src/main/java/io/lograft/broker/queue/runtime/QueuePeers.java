@@ -50,6 +50,28 @@ final class QueuePeers {
 
     /** Creates the store's topic for a question that stores something. Other questions then find nothing there. */
     CompletableFuture<AskAboutQueueResponse> askStore(AskAboutQueueRequest request) {
+        if (!request.getLoad().getCreates()) {
+            return reachStore(request);
+        }
+        // Workers name their queue to the leader. State under a name that no queue has could not be seen or deleted.
+        String queue = request.getQueue();
+        return ask(
+                        QueueMessages.about(queue).setCheckName(true).build(),
+                        () -> cluster.names().coordinator().apply(queue))
+                .thenCompose(name -> name.hasFailure() ? loadExisting(request, name) : reachStore(request));
+    }
+
+    /** A partition that has started does not depend on the coordinator. Any other gets the coordinator's refusal. */
+    private CompletableFuture<AskAboutQueueResponse> loadExisting(
+            AskAboutQueueRequest request, AskAboutQueueResponse refusal) {
+        AskAboutQueueRequest.Builder withoutCreation = request.toBuilder();
+        withoutCreation.getLoadBuilder().setCreates(false);
+        return reachStore(withoutCreation.build())
+                .thenApply(loaded ->
+                        loaded.hasFailure() || !loaded.getHead().getState().isEmpty() ? loaded : refusal);
+    }
+
+    private CompletableFuture<AskAboutQueueResponse> reachStore(AskAboutQueueRequest request) {
         String key = StoreQuestions.keyOf(request);
         Supplier<CoordinatorLocation> route = () -> cluster.topic().locate(key);
         ClusterImage image = cluster.image().get();

@@ -94,7 +94,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
             case RESET -> reset(key, request.getReset(), turn);
             case ENROL -> enrol(request.getQueue(), request.getEnrol(), turn);
             case FORGET -> forget(request.getQueue(), request.getForget().getNamesList(), turn);
-            case COMMAND, DEAD_LETTERS, REMINDER, KIND_NOT_SET ->
+            case COMMAND, DEAD_LETTERS, REMINDER, CHECK_NAME, KIND_NOT_SET ->
                 StoreQuestions.KIND.refusal(ErrorCode.INVALID_REQUEST, "that is no question for the store");
         };
         turn.reply(requestId, answer);
