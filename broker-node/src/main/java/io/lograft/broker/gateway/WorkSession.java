@@ -50,9 +50,13 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
     @GuardedBy("this")
     private long lastId;
 
-    /** Settlements whose results are not sent yet. The stream is not read while there are too many. */
+    /** Settlements whose results the client may not have read yet. The stream is not read while there are too many. */
     @GuardedBy("this")
     private int unansweredCount;
+
+    /** Those of them whose results were sent since the stream was last seen ready. */
+    @GuardedBy("this")
+    private int unreadCount;
 
     /** The worker, while the stream's thread waits for its records. */
     @GuardedBy("this")
@@ -186,8 +190,12 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
     /** Returns how many records may be sent, or 0 once the client sends nothing more. */
     private synchronized int awaitRoom(QueueConsumer worker) throws InterruptedException {
         while (!isClosed && !hasEnded) {
+            // A quota makes the stream unready, and must hold back only records.
+            sendNews();
             if (observer.isReady()) {
-                sendNews();
+                unansweredCount -= unreadCount;
+                unreadCount = 0;
+                readOn();
                 int room = (int) Math.min(Math.min(credit, RECORDS_MAX), UNSETTLED_MAX - unsettled.size());
                 if (room > 0) {
                     receiving = worker;
@@ -232,10 +240,9 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
 
     private synchronized void sendNews() {
         if (news.getSettledCount() + news.getLostCount() > 0) {
-            unansweredCount -= news.getSettledCount();
+            unreadCount += news.getSettledCount();
             send(news);
             news = WorkResponse.newBuilder();
-            readOn();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.BlockingClientCall;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.client.Consumer;
@@ -11,7 +12,10 @@ import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.OffsetReset;
+import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.queue.NewQueue;
+import io.lograft.client.queue.QueueConsumer;
 import io.lograft.it.Operator;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AdminServiceGrpc;
@@ -19,6 +23,9 @@ import io.lograft.proto.v1.CreateTopicsRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.WorkAction;
+import io.lograft.proto.v1.WorkRequest;
+import io.lograft.proto.v1.WorkResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,8 +36,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +132,71 @@ abstract class QuotaCases {
         waitFor(
                 "--user greedy --client-id * consumer_byte_rate",
                 List.of(() -> readByKafka(user, "one"), () -> readBySdk(user, "two")));
+    }
+
+    /** Each kind of worker has a queue and a client id of its own, so only its own records use up its quota. */
+    @Test
+    void workersOfQueuesGetNoMoreRecordsButTheirAcknowledgementsAreConfirmed() throws Exception {
+        Path user = cluster.userWithTopic("tasks");
+        List.of("sdk", "simple", "kafka")
+                .forEach(kind -> cluster.admin().queues().create(NewQueue.of("tasks-" + kind, "tasks")));
+        Producer producer = cluster.admin().producer();
+        producer.send(ProducerRecord.of("tasks", new byte[100_000])).join();
+        limit("--user tasks --client-id * consumer_byte_rate=100");
+        ManagedChannel channel = SecureCluster.channel(cluster.brokers.address(1), cluster.certified("tasks"));
+        try (Lograft client = cluster.connect(Credentials.of(user).withClientId("sdk"));
+                QueueConsumer worker = client.queue("tasks-sdk").subscribe()) {
+            assertThat(worker.receive(Operator.WAIT).getFirst().ack()).succeedsWithin(Operator.WAIT);
+            BlockingClientCall<WorkRequest, WorkResponse> stream = acknowledgeBySimpleApi(channel);
+            workByKafka(user);
+
+            producer.send(ProducerRecord.of("tasks", "next")).join();
+            waitFor(
+                    "--user tasks --client-id * consumer_byte_rate",
+                    List.of(
+                            () -> worker.receive(Operator.WAIT).getFirst(),
+                            () -> next(stream).getDeliveries(0),
+                            () -> workByKafka(user)));
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Acknowledges the first record, and returns the stream, which has credit for another. */
+    private static BlockingClientCall<WorkRequest, WorkResponse> acknowledgeBySimpleApi(ManagedChannel channel)
+            throws Exception {
+        BlockingClientCall<WorkRequest, WorkResponse> stream =
+                LogServiceGrpc.newBlockingV2Stub(channel).work();
+        stream.write(WorkRequest.newBuilder()
+                .setStart(WorkRequest.Start.newBuilder().setQueue("tasks-simple"))
+                .setCredit(2)
+                .build());
+        assertThat(next(stream)).isEqualTo(WorkResponse.getDefaultInstance());
+        long id = next(stream).getDeliveries(0).getId();
+        stream.write(WorkRequest.newBuilder()
+                .addSettle(WorkRequest.Settle.newBuilder().setId(id).setAction(WorkAction.WORK_ACTION_ACK))
+                .build());
+        assertThat(next(stream).getSettledList())
+                .containsExactly(WorkResponse.Result.newBuilder().setId(id).build());
+        return stream;
+    }
+
+    private static WorkResponse next(BlockingClientCall<WorkRequest, WorkResponse> stream) throws Exception {
+        return stream.read(Operator.WAIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** A new consumer each time, because one that was told of its debt waits by itself and tests nothing of the broker. */
+    private Object workByKafka(Path user) throws IOException {
+        Map<String, Object> settings = cluster.kafkaSettings(user);
+        settings.putAll(Map.of("client.id", "kafka", "group.id", "tasks-kafka"));
+        KafkaShareConsumer<String, String> consumer =
+                new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        try {
+            consumer.subscribe(List.of("tasks"));
+            return consumer.poll(Operator.WAIT).iterator().next();
+        } finally {
+            consumer.close(Duration.ZERO);
+        }
     }
 
     @Test

@@ -73,6 +73,7 @@ final class SecureCluster implements AutoCloseable {
                 "security.audit.file=/dev/stdout",
                 "offsets.topic.num.partitions=1",
                 "offsets.topic.replication.factor=2",
+                "share.coordinator.state.topic.num.partitions=1",
                 "logging.level=info,io.lograft=debug",
                 "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:"
                         + issuer.getAddress().getPort() + "/keys",

@@ -41,6 +41,9 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
     /** The stream is not read while this many settlements wait for the store. */
     private static final int UNANSWERED_MAX = 1_000;
 
+    /** Nor is it read while the client may have left this many answers unread. */
+    static final int UNREAD_MAX = 10_000;
+
     private final QueueCoordination queues;
     private final QueueFacts facts;
     private final EventLoop loop;
@@ -58,6 +61,10 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
     private boolean isTaking;
     private long takeCount;
     private int unansweredCount;
+
+    /** The settlements that were answered since the stream was last seen ready. */
+    private int unreadCount;
+
     private boolean isReadingPaused;
     private boolean isClosed;
 
@@ -71,7 +78,10 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
         this.loop = loop;
         this.observer = observer;
         observer.disableAutoRequest();
-        observer.setOnReadyHandler(() -> loop.execute(this::take));
+        observer.setOnReadyHandler(() -> onLoop(() -> {
+            readOn();
+            take();
+        }));
         observer.setOnCancelHandler(() -> loop.execute(this::close));
         observer.request(1);
     }
@@ -141,7 +151,10 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
     }
 
     private void readOn() {
-        if (isReadingPaused && unansweredCount < UNANSWERED_MAX) {
+        if (unreadCount >= UNREAD_MAX && observer.isReady()) {
+            unreadCount = 0;
+        }
+        if (isReadingPaused && unansweredCount < UNANSWERED_MAX && unreadCount < UNREAD_MAX) {
             isReadingPaused = false;
             observer.request(1);
         }
@@ -164,6 +177,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
         settle(worker, request)
                 .thenAccept(settled -> onLoop(() -> {
                     unansweredCount--;
+                    unreadCount++;
                     next().addSettled(settled);
                     readOn();
                 }));
@@ -192,6 +206,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
         int bytesMax = start.getMaxBytes() <= 0 ? BYTES_DEFAULT : Math.min(start.getMaxBytes(), BYTES_MAX);
         Demand demand = new Demand(partitions, credit, bytesMax, true, 0);
         credit = 0;
+        unreadCount = 0;
         isTaking = true;
         takeCount++;
         worker.acquire(demand).thenAccept(acquired -> onLoop(() -> taken(acquired)));
