@@ -9,7 +9,7 @@ import java.util.Map;
 /** How fast groups read, judged by their committed offsets. For one thread. */
 final class CommitRates {
     /** Consumers commit every five seconds by default, so a shorter window would show only that rhythm. */
-    private static final long WINDOW_MS_MIN = 5_000;
+    static final long WINDOW_MS_MIN = 5_000;
 
     private static final long WINDOW_MS = 15_000;
 

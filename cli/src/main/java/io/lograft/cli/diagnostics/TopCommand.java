@@ -45,7 +45,9 @@ public final class TopCommand extends ClusterVerb {
 
     private static final byte[] CLEAR_SCREEN = "\033[H\033[2J".getBytes(StandardCharsets.US_ASCII);
 
-    @Option(names = "--once", description = "Print once, and exit. Groups then have a lag, but no rate.")
+    @Option(
+            names = "--once",
+            description = "Print once, and exit. If a group has members, this takes five seconds, to measure its rate.")
     private boolean isOnce;
 
     @Option(names = "--rows", paramLabel = "N", description = "Rows in each table. Default: 10.")
@@ -58,11 +60,11 @@ public final class TopCommand extends ClusterVerb {
         if (rows < 1) {
             throw wrongUsage("--rows must be at least 1, not " + rows);
         }
-        Result first = look(cluster.admin()).result(rows);
+        TopView first = look(cluster.admin());
         if (isOnce) {
-            return first;
+            return withRates(cluster.admin(), first).result(rows);
         }
-        show(context, first);
+        show(context, first.result(rows));
         while (context.out().deliver()) {
             Thread.sleep(REFRESH_MS);
             try {
@@ -75,6 +77,15 @@ public final class TopCommand extends ClusterVerb {
             }
         }
         return Result.NONE;
+    }
+
+    /** A group's rate needs a second look, which is not worth the wait if no group has members. */
+    private TopView withRates(Admin admin, TopView first) throws InterruptedException {
+        if (first.groups().stream().allMatch(group -> group.memberCount() == 0)) {
+            return first;
+        }
+        Thread.sleep(CommitRates.WINDOW_MS_MIN);
+        return look(admin);
     }
 
     private static void show(CliContext context, Result screen) {
@@ -117,9 +128,8 @@ public final class TopCommand extends ClusterVerb {
         List<GroupListing> listed = QueueGroups.withoutQueues(groups.list());
         Map<String, OptionalLong> lags =
                 groups.lags(listed.stream().map(GroupListing::groupId).toList());
-        Map<String, Double> rates = isOnce
-                ? Map.of()
-                : commitRates.add(committed(groups, listed), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        Map<String, Double> rates =
+                commitRates.add(committed(groups, listed), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         return listed.stream()
                 .map(group -> {
                     OptionalLong lag = lags.getOrDefault(group.groupId(), OptionalLong.empty());
