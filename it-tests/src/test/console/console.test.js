@@ -156,11 +156,6 @@ test("an export has whole records, which produce reads", async () => {
   await row(`${MARKUP} ${MARKUP} 1`);
 });
 
-test("clients are listed with their software", async () => {
-  await follow("Clients");
-  await row(/ANONYMOUS .* lograft-java .*grpc/);
-});
-
 test("open transactions, the oldest first, and at their partitions", async () => {
   await follow("Transactions");
   await row(/0-younger Ongoing .* spare-2-0/);

@@ -6,6 +6,8 @@ import { MENU } from "./pages.js";
 import { ask, repeat } from "./requests.js";
 
 const HEALTH_MS = 10_000;
+/** The keys of the menu's entries, in the order of a keyboard. */
+const KEYS = [..."1234567890"];
 const main = document.getElementsByTagName("main")[0];
 const menu = Object.entries(MENU).map(([text, pages], index) => ({
   pages: new Map(Object.entries(pages)),
@@ -13,7 +15,7 @@ const menu = Object.entries(MENU).map(([text, pages], index) => ({
     "a",
     { href: `#${Object.keys(pages)[0]}` },
     text,
-    index < 9 ? el("kbd", { "aria-hidden": "true" }, index + 1) : "",
+    index < KEYS.length ? el("kbd", { "aria-hidden": "true" }, KEYS[index]) : "",
   ),
 }));
 let visit = new AbortController();
@@ -51,7 +53,7 @@ function onKey(event) {
     event.preventDefault();
     main.querySelector("input")?.focus();
   } else {
-    menu[Number(event.key) - 1]?.tab.click();
+    menu[KEYS.indexOf(event.key)]?.tab.click();
   }
 }
 

@@ -141,7 +141,7 @@ export const records = (params, left) => {
     kept,
     field("Text", "text", params),
     field("Whole key", "key", params),
-    field("Header", "header", params, "search", "name or name=value"),
+    field("Header", "header", params, "search", "name[=value]"),
     field("Since", "since", params, "datetime-local"),
     field("Until", "until", params, "datetime-local"),
     field("Partition", "partition", params, "number"),

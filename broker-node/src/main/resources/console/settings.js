@@ -10,6 +10,7 @@ const MS_BY_SUFFIX = new Map(Object.entries({ ms: 1, seconds: 1000, minutes: 60_
 /** The value as people say it; empty if it has no unit. @param {Setting} setting */
 function inUnits({ name, value }) {
   if (value === LONG_MAX || (value === "-1" && /retention\.(ms|bytes|minutes|hours)$/.test(name))) return "no limit";
+  if (value === "-2" && name.includes("local.retention.")) return `same as ${name.replace("local.", "")}`;
   if (!/^[1-9]\d*$/.test(value)) return "";
   const ms = MS_BY_SUFFIX.get(name.slice(name.lastIndexOf(".") + 1));
   if (ms) return duration(Number(value) * ms);

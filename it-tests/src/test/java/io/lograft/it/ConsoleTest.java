@@ -36,7 +36,10 @@ class ConsoleTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(2);
+    final ClusterProcesses brokers = new ClusterProcesses(2).withKafka();
+
+    @RegisterExtension
+    final ClusterProcesses mirrored = new ClusterProcesses(1).withKafka();
 
     private final Operator operator = new Operator(brokers);
 
@@ -68,7 +71,27 @@ class ConsoleTest {
         assertThat(brokers.said(1)).containsPattern("console: /api/grow-topic from .*spare-4.*: done");
         assertThatThrownBy(() -> Prometheus.get("http://" + brokers.httpAddress(2)))
                 .isInstanceOf(FileNotFoundException.class);
+        showFloodAndMirror(node.with("CONSOLE", "http://" + brokers.httpAddress(1)));
         signIn(node);
+    }
+
+    private void showFloodAndMirror(Shell node) throws Exception {
+        try (var _ = FloodingClients.start(brokers)) {
+            passes(node, "clients.test.js");
+        }
+
+        mirrored.start(directory.resolve("mirrored"));
+        try (Lograft source = Lograft.connect(mirrored.bootstrap());
+                Producer producer = source.producer()) {
+            source.admin().createTopic(NewTopic.of("archive").withPartitions(2));
+            IntStream.range(0, 3)
+                    .forEach(i ->
+                            producer.send(ProducerRecord.of("archive", "old").withPartition(1)));
+        }
+        operator.runs("mirror create east --from " + mirrored.kafkaBootstrap());
+        passes(node, "mirrors.test.js");
+        operator.runs("mirror promote east");
+        mirrored.kill(mirrored.ids());
     }
 
     private void signIn(Shell node) throws Exception {

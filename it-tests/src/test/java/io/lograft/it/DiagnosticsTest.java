@@ -2,34 +2,17 @@ package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
-import io.lograft.client.Credentials;
 import io.lograft.client.Diagnostics;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftOptions;
-import io.lograft.client.Producer;
-import io.lograft.client.ProducerRecord;
-import io.lograft.proto.v1.LogServiceGrpc;
-import io.lograft.proto.v1.PublishOneRequest;
-import io.lograft.wire.CallHeaders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,8 +41,6 @@ class DiagnosticsTest {
                 "security.dir=" + security,
                 "security.mode=optional",
                 "sasl.oauthbearer.expected.issuer=https://login.example/?key=" + SECRET);
-        operator.runs("topic create orders -p 3");
-        operator.runs("topic create clicks -p 3");
         Path password = Files.writeString(root.resolve("password"), SECRET);
         admin.runs("security user add shop --password-file " + password);
 
@@ -95,75 +76,22 @@ class DiagnosticsTest {
     }
 
     private void findTheFlooder(Operator operator) {
-        ManagedChannel simple = ManagedChannelBuilder.forTarget(brokers.address(1))
-                .usePlaintext()
-                .build();
-        try (KafkaProducer<byte[], byte[]> flooder = kafkaProducer("flooder");
-                KafkaProducer<byte[], byte[]> shop = kafkaProducer("shop");
-                KafkaConsumer<byte[], byte[]> billing = kafkaConsumer("billing");
-                Lograft sdk = Lograft.connect(
-                        LograftOptions.of(brokers.bootstrap()),
-                        Credentials.none().withClientId("sensors"));
-                Producer sensors = sdk.producer()) {
-            billing.subscribe(List.of("orders"));
-            Eventually.holds(Operator.WAIT, "billing reads", () -> {
-                shop.send(new org.apache.kafka.clients.producer.ProducerRecord<>("orders", new byte[10]))
-                        .get();
-                return !billing.poll(Duration.ofMillis(500)).isEmpty();
-            });
-            billing.commitSync();
-            sensors.send(ProducerRecord.of("orders", "small")).join();
-            publishOne(simple);
-
-            Eventually.holds(Operator.WAIT, "the flooder leads all tables", () -> {
-                flooder.send(new org.apache.kafka.clients.producer.ProducerRecord<>("clicks", new byte[900_000]))
-                        .get();
-                String top = operator.runs("cluster top --once --rows 1");
-                String first =
-                        operator.runs("client list").lines().skip(1).findFirst().orElse("");
-                return top.contains("flooder") && top.contains("clicks") && first.contains("flooder");
-            });
-            operator.sees("cluster top --once", " \\d +billing\n");
-            assertThat(operator.runs("client list"))
-                    .containsPattern("flooder +kafka +127.0.0.1:\\d+ .* apache-kafka-java \\d")
+        try (var _ = FloodingClients.start(brokers);
+                Lograft sdk = Lograft.connect(brokers.bootstrap())) {
+            operator.sees("cluster top --once", "[1-9][\\d.]* +\\d+ +1 +invoicing\n");
+            assertThat(operator.runs("cluster top --once --rows 1")).contains("flooder", "clicks");
+            String clients = operator.runs("client list");
+            assertThat(clients.lines().skip(1).findFirst().orElseThrow())
+                    .containsPattern("flooder +kafka +127.0.0.1:\\d+ .* apache-kafka-java \\d");
+            assertThat(clients)
                     .containsPattern("sensors +grpc .* lograft-java")
-                    .contains("shop", "billing", "webhook");
+                    .contains("shop", "invoicing", "webhook");
             assertThat(operator.runs("client list --user nobody")).hasLineCount(1);
-            // The broker's own producer, which has passed the simple API's record on, is no client.
+            // The broker's own producer, which has passed the simple API's records on, is no client.
             assertThat(sdk.admin().diagnostics().clients().clients())
                     .map(Diagnostics.Client::who)
                     .noneMatch(who -> who.user().startsWith("broker-"));
-        } finally {
-            simple.shutdownNow();
         }
-    }
-
-    private static void publishOne(ManagedChannel channel) {
-        Metadata headers = new Metadata();
-        headers.put(CallHeaders.CLIENT_ID, "webhook");
-        PublishOneRequest.Builder request = PublishOneRequest.newBuilder().setTopic("orders");
-        request.getRecordBuilder().setValue(ByteString.copyFromUtf8("hello"));
-        var unused = LogServiceGrpc.newBlockingStub(channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .publishOne(request.build());
-    }
-
-    private KafkaProducer<byte[], byte[]> kafkaProducer(String clientId) {
-        Map<String, Object> settings = Map.of("bootstrap.servers", brokers.kafkaBootstrap(), "client.id", clientId);
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-    }
-
-    private KafkaConsumer<byte[], byte[]> kafkaConsumer(String name) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                brokers.kafkaBootstrap(),
-                "client.id",
-                name,
-                "group.id",
-                name,
-                "auto.offset.reset",
-                "earliest");
-        return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
     /** The files by their names in the bundle's folder. */
