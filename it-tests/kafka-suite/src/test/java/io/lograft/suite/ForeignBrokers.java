@@ -28,6 +28,10 @@ final class ForeignBrokers {
             if (method.getName().equals("isShutdown")) {
                 return !isAlive.test(id);
             }
+            // Tests call it after the cluster's shutdownBroker, which has waited for the end of the process.
+            if (method.getName().equals("awaitShutdown") && !isAlive.test(id)) {
+                return null;
+            }
             if (method.getName().equals("metadataCache")) {
                 return metadata(id, isAlive);
             }

@@ -133,7 +133,7 @@ final class LograftInstance implements ClusterInstance {
     public void shutdownBroker(int id) {
         cluster.brokers().stop(List.of(id));
         // A broker of Kafka is fenced before it ends; one of ours is afterwards, which takes a majority of the voters.
-        if (aliveBrokers().size() == brokers().size() - 1) {
+        if (brokers().size() > 1 && aliveBrokers().size() == brokers().size() - 1) {
             for (InetSocketAddress other : liveAddresses()) {
                 Eventually.holds(
                         TOPIC_MAX, other + " has dropped broker " + id, () -> !BrokerMetadata.namesBroker(other, id));
