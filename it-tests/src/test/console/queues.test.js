@@ -24,7 +24,7 @@ test("the page names the stuck key and its failure, as text", async () => {
   await follow("Queues");
   await row("billing orders 0 3 1 0");
   await follow("billing");
-  await sees(`The queue has 2 records behind key "${MARKUP}" (offset 0 of orders-0): 1 attempt failed (${MARKUP})`);
+  await sees(`The queue has 2 records behind key "${MARKUP}" (offset 0 of orders-0). 1 attempt failed (${MARKUP})`);
   await row(`orders-0@0 ${MARKUP} 1 2 next attempt in`);
   await row("orders-0 0 0 1 0 2 0 1 0");
   assert.equal(await boss.markupCount(), 0);
@@ -80,7 +80,7 @@ test("a queue is created, but not without the right or without its topic", async
   await submit({ queue: "mail", topics: "none" });
   await page.getByRole("dialog").getByText("UNKNOWN_TOPIC").waitFor();
   await submit({ topics: "orders", order: "key", attempts: "4", settings: "share.retry.backoff.max.ms=1h" });
-  await sees("order by key; 4 attempts, with pauses from 1 s to 1 h; dead letters in dlq.mail");
+  await sees("ordered by key. Each gets 4 attempts, with pauses from 1 s to 1 h. Dead letters go to dlq.mail.");
   await sees("has no worker for orders");
 });
 

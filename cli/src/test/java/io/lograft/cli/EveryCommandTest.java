@@ -164,7 +164,10 @@ class EveryCommandTest {
                 new Row(Cluster.GROUPS, "group reset-offsets 客户 --to-earliest --execute", "größe"),
                 new Row(Cluster.GROUPS, "group delete 客户", "客户"),
                 new Row(Cluster.QUEUES, "queue create 邮件 --topic größe --no-dead-letter", "created queue 邮件 on größe"),
-                new Row(Cluster.QUEUES, "queue alter 邮件 --attempts 3", "order by key; 3 attempts, without pauses"),
+                new Row(
+                        Cluster.QUEUES,
+                        "queue alter 邮件 --attempts 3",
+                        "ordered by key. Each gets 3 attempts, without pauses"),
                 new Row(Cluster.QUEUES, "queue list", "größe   key"),
                 new Row(Cluster.QUEUES, "queue describe 邮件 --settings", "share.order"),
                 new Row(Cluster.QUEUES, "queue explain 邮件", "waits for key \"ä\" (offset 0 of größe-0)"),

@@ -67,8 +67,8 @@ class QueueCommandsTest {
                         "queue create billing --topic orders --order key --backoff 1h",
                         "-c",
                         "share.partition.max.open.records=2000"))
-                .isEqualTo("created queue billing on orders: order by key; 10 attempts, with pauses of 1 h;"
-                        + " dead letters in dlq.billing\n");
+                .isEqualTo("created queue billing on orders\nRecords are ordered by key."
+                        + " Each gets 10 attempts, with pauses of 1 h. Dead letters go to dlq.billing.\n");
         StringBuilder lines = new StringBuilder("stuck:0\n");
         for (int i = 1, others = 0; i <= BEHIND; i++) {
             lines.append("stuck:").append(i).append('\n');
@@ -89,7 +89,7 @@ class QueueCommandsTest {
                 assertThat(operator.runs("queue retry billing --key stuck")).contains("1 record is ready again");
                 Eventually.holds(
                         Duration.ofMinutes(10),
-                        () -> "the mended key catches up: " + operator.runs("queue describe billing"),
+                        () -> "the fixed key catches up: " + operator.runs("queue describe billing"),
                         () -> nextByKey.getOrDefault("stuck", 0) > BEHIND || !outOfOrder.isEmpty());
             }
             working.join();
@@ -116,8 +116,8 @@ class QueueCommandsTest {
         assertThat(nextByKey.values()).containsOnly(OTHERS / OTHER_KEYS);
         assertThat(storedStateChars()).isBetween(1, 1_000);
         assertThat(operator.runs("queue explain billing"))
-                .startsWith("queue billing has " + BEHIND + " records behind key \"stuck\" (offset 0 of orders-0):")
-                .contains("1 attempt failed", "no such account", "next attempt in")
+                .startsWith("queue billing has " + BEHIND + " records behind key \"stuck\" (offset 0 of orders-0).")
+                .contains("1 attempt failed", "no such account", "The next attempt is in")
                 .contains("lograft queue retry billing --key=stuck");
         assertThat(operator.runs("queue explain billing --key key-1")).contains("no record with that key");
         assertThat(Prometheus.get("http://" + brokers.httpAddress(1) + "/metrics"))
@@ -155,7 +155,7 @@ class QueueCommandsTest {
         assertThat(operator.tries("queue create billing --topic orders").err()).contains("exists already");
         assertThat(operator.tries("queue describe none").err()).contains("UNKNOWN_GROUP");
         assertThat(operator.runs("queue alter billing --order none --attempts 3 --no-dead-letter"))
-                .contains("no order; 3 attempts, with pauses of 1 h; no dead letters");
+                .contains("no order. Each gets 3 attempts, with pauses of 1 h. There is no dead-letter topic.");
         assertThat(operator.tries("topic add-partitions orders --to 3").bothOrFail())
                 .doesNotContain("billing");
     }

@@ -68,19 +68,23 @@ public final class QueueFindings {
         return (held.behind() > 0
                         ? "has " + Amount.of(held.behind(), "record") + " behind " + record
                         : "waits for " + record)
-                + ": "
-                + (held.attempts() == 0 ? "" : Amount.of(held.attempts(), "attempt") + " failed")
-                + (held.attempts() == 0 || held.reason().isEmpty()
-                        ? ""
-                        : " (" + TerminalText.escapeLine(held.reason()) + ")")
-                + (held.attempts() == 0 ? "" : "; ")
-                + TerminalText.escapeLine(holdup.waitsFor(nowMs));
+                + ". "
+                + failures(held)
+                + TerminalText.escapeLine(holdup.stateSentence(nowMs));
+    }
+
+    private static String failures(QueueDescription.Held held) {
+        if (held.attempts() == 0) {
+            return "";
+        }
+        String reason = held.reason().isEmpty() ? "" : " (" + TerminalText.escapeLine(held.reason()) + ")";
+        return Amount.of(held.attempts(), "attempt") + " failed" + reason + ". ";
     }
 
     private String next(QueueHoldup holdup) {
         QueueDescription.Held held = holdup.held();
         if (isHeldLong(held)) {
-            return "if that worker hangs, stop it; its records then go to other workers";
+            return "if that worker hangs, stop it, so that its records go to other workers";
         }
         return !held.cause().equals("WAITING")
                 ? ""
@@ -125,7 +129,7 @@ public final class QueueFindings {
                     "has given up on " + Amount.of(dead, "record") + " so far",
                     QueueWords.deadLetterTopic(queue)
                             .map(topic -> "read the dead letters in " + topic
-                                    + "; to offer them again: lograft queue redrive " + name)
+                                    + ", or offer them again: lograft queue redrive " + name)
                             .orElse("to keep such records from now on: lograft queue alter " + name
                                     + " --dead-letter TOPIC")));
         }

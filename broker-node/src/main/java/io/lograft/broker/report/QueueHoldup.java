@@ -27,7 +27,7 @@ public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) 
 
     /** What the record waits for, such as "next attempt in 4 s". */
     public String waitsFor(long nowMs) {
-        String left = Amount.ofSeconds(Math.ceilDiv(Math.max(0, held.untilMs() - nowMs), 1000));
+        String left = timeLeft(nowMs);
         return switch (held.cause()) {
             case "LEASED" ->
                 "with worker " + held.member() + " for " + Amount.ofSeconds(Math.max(0, nowMs - held.sinceMs()) / 1000);
@@ -36,5 +36,19 @@ public record QueueHoldup(TopicPartition partition, QueueDescription.Held held) 
             case "DYING" -> "its dead letter is not written yet";
             default -> "ready for a worker";
         };
+    }
+
+    /** The same as a sentence, without the full stop. */
+    String stateSentence(long nowMs) {
+        return switch (held.cause()) {
+            case "LEASED" -> "The record has been " + waitsFor(nowMs);
+            case "WAITING" -> "The next attempt is in " + timeLeft(nowMs);
+            case "DYING" -> "Its dead letter is not written yet";
+            default -> "The record is " + waitsFor(nowMs);
+        };
+    }
+
+    private String timeLeft(long nowMs) {
+        return Amount.ofSeconds(Math.ceilDiv(Math.max(0, held.untilMs() - nowMs), 1000));
     }
 }

@@ -25,7 +25,7 @@ public final class QueueWords {
                 .filter(name -> !name.isEmpty());
     }
 
-    /** Such as "order by key; 10 attempts, with pauses from 1 s to 5 min; dead letters in dlq.billing". */
+    /** Three sentences: about order, attempts and dead letters. */
     public static String rules(QueueDescription queue) {
         long attempts = number(queue, QueueKeys.ATTEMPTS);
         long longestMs = number(queue, QueueKeys.BACKOFF_MAX);
@@ -35,12 +35,12 @@ public final class QueueWords {
                 : firstMs == longestMs
                         ? ", with pauses of " + time(firstMs)
                         : ", with pauses from " + time(firstMs) + " to " + time(longestMs);
-        return (isOrdered(queue) ? "order by key; " : "no order; ")
+        return (isOrdered(queue) ? "Records are ordered by key." : "Records have no order.") + " Each gets "
                 + Amount.of(attempts, "attempt")
                 + (attempts == 1 ? "" : pauses)
                 + deadLetterTopic(queue)
-                        .map(topic -> "; dead letters in " + topic)
-                        .orElse("; no dead letters");
+                        .map(topic -> ". Dead letters go to " + topic + ".")
+                        .orElse(". There is no dead-letter topic.");
     }
 
     private static long number(QueueDescription queue, String key) {
@@ -65,7 +65,7 @@ public final class QueueWords {
                 : Amount.past(outcome.offered(), "record") + " offered again"
                         + (left == 0
                                 ? ""
-                                : "; " + Amount.past(left, "dead letter")
+                                : ". " + Amount.past(left, "dead letter")
                                         + " skipped, as the record is deleted or is unfinished already");
     }
 

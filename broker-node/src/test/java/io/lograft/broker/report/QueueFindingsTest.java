@@ -51,8 +51,8 @@ class QueueFindingsTest {
     void aStuckKeyIsNamedWithTheCommandThatRetriesIt() {
         byte[] key = "it's".getBytes(StandardCharsets.UTF_8);
         assertThat(findings(queue(ONE_WORKER, progress(5, 900_000, paused(key, 12)))))
-                .containsExactly("has 12 records behind key \"it's\" (offset 7 of orders-0): 2 attempts failed"
-                        + " (no\\nluck); next attempt in 4 s -> fix the cause, then end the pause:"
+                .containsExactly("has 12 records behind key \"it's\" (offset 7 of orders-0). 2 attempts failed"
+                        + " (no\\nluck). The next attempt is in 4 s -> fix the cause, then end the pause:"
                         + " lograft queue retry 'my q' --key='it'\\''s'");
     }
 
@@ -87,7 +87,7 @@ class QueueFindingsTest {
         assertThat(findings(queue(ONE_WORKER, progress(0, 0, leased(90_000, 0)))))
                 .singleElement()
                 .asString()
-                .startsWith("waits for offset 8 of orders-0: with worker w1 for 90 s");
+                .startsWith("waits for offset 8 of orders-0. The record has been with worker w1 for 90 s");
     }
 
     @Test

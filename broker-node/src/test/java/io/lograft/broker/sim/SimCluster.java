@@ -367,7 +367,7 @@ final class SimCluster {
     // ---- queues
 
     private void drain(SimQueues some) {
-        some.mend();
+        some.fixKey();
         awaitRest();
         some.verifyAtRest();
     }

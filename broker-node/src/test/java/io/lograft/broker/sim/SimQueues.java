@@ -25,7 +25,7 @@ import java.util.TreeSet;
 
 /**
  * The workload of a queue: its settings and topics, its workers, and an operator who watches it. In most runs one key
- * fails until the cluster has come to rest, and all other keys must be finished by then. Then the key is mended.
+ * fails until the cluster has come to rest, and all other keys must be finished by then. Then the key is fixed.
  */
 final class SimQueues {
     static final String QUEUE = "work";
@@ -184,7 +184,7 @@ final class SimQueues {
     }
 
     /** The stuck key works again, and the operator ends its pause. */
-    void mend() {
+    void fixKey() {
         hasStuckKey = false;
         isMended = true;
         statuses.clear();

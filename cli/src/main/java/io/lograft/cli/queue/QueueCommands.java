@@ -72,13 +72,14 @@ public final class QueueCommands extends NounCommand {
             boolean isCreated = cluster.queues().create(wanted);
             if (!isCreated && !isOnlyNew) {
                 throw new CliFailure(
-                        "QUEUE_EXISTS", "queue '" + queue + "' exists already; lograft queue alter changes it");
+                        "QUEUE_EXISTS", "queue '" + queue + "' exists already. To change it, use lograft queue alter");
             }
             QueueDescription now = cluster.queues().describe(queue);
             Map<String, Object> json = QueueJson.queue(now);
             json.put("created", isCreated);
-            return Result.of(
-                    json, isCreated ? "created " + QueueTables.headline(now) : "queue " + queue + " exists already");
+            return isCreated
+                    ? Result.of(json, out -> QueueTables.printSummary(out, "created ", now))
+                    : Result.of(json, "queue " + queue + " exists already");
         }
     }
 
@@ -113,7 +114,7 @@ public final class QueueCommands extends NounCommand {
                 cluster.queues().addTopics(queue, topics);
             }
             QueueDescription now = cluster.queues().describe(queue);
-            return Result.of(QueueJson.queue(now), "changed " + QueueTables.headline(now));
+            return Result.of(QueueJson.queue(now), out -> QueueTables.printSummary(out, "changed ", now));
         }
     }
 

@@ -18,9 +18,11 @@ import java.util.stream.Stream;
 final class QueueTables {
     private QueueTables() {}
 
-    static String headline(QueueDescription queue) {
-        return "queue " + queue.name() + (queue.topics().isEmpty() ? "" : " on " + String.join(", ", queue.topics()))
-                + ": " + QueueWords.rules(queue);
+    /** Two lines: what the queue reads, and its rules. The first begins with {@code prefix}. */
+    static void printSummary(ResultStream out, String prefix, QueueDescription queue) {
+        out.println(prefix + "queue " + queue.name()
+                + (queue.topics().isEmpty() ? "" : " on " + String.join(", ", queue.topics())));
+        out.println(QueueWords.rules(queue));
     }
 
     static Table queues(List<Map<String, Object>> rows) {
@@ -31,7 +33,7 @@ final class QueueTables {
     }
 
     static void print(ResultStream out, QueueDescription queue) {
-        out.println(headline(queue));
+        printSummary(out, "", queue);
         if (queue.workers().isEmpty()) {
             out.println("no workers");
         } else {

@@ -74,7 +74,7 @@ final class JobBoard {
     }
 
     /** The stuck key works from now on. */
-    void mend() {
+    void fixKey() {
         isMended = true;
     }
 

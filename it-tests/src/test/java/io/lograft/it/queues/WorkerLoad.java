@@ -171,7 +171,7 @@ public final class WorkerLoad implements AutoCloseable {
                 () -> isQuiet(cluster.queues().describe(QUEUE))
                         && unfinishedKeys().stream().allMatch(JobBoard.STUCK_KEY::equals));
         long stuckCount = cluster.queues().describe(QUEUE).lag();
-        board.mend();
+        board.fixKey();
         await(timeout, () -> "nothing is open: " + cluster.queues().explain(QUEUE), () -> {
             cluster.queues().retry(QUEUE, JobBoard.STUCK_KEY.getBytes(StandardCharsets.UTF_8));
             QueueDescription queue = cluster.queues().describe(QUEUE);

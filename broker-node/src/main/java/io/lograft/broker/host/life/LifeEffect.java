@@ -34,7 +34,7 @@ public sealed interface LifeEffect {
     /** Have the metadata name a directory for the replica. */
     record Choose(PartitionId id) implements LifeEffect {}
 
-    /** Wait some seconds, in which an operator may mend the files. */
+    /** Wait some seconds, in which an operator may fix the files. */
     record RetryLater() implements LifeEffect {}
 
     /** Register the broker under a new epoch, with which it reports its lost replicas. */
