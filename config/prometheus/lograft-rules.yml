@@ -137,6 +137,24 @@ groups:
         annotations:
           summary: "mirror {{ $labels.mirror }} no longer copies {{ $value }} partitions"
 
+      # Records leave the disks only after their upload, so the disks fill meanwhile.
+      - alert: LograftUploadsBehind
+        expr: lograft_remote_upload_lag_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the uploads of {{ $labels.instance }} to remote storage are {{ $value | humanizeDuration }} behind"
+
+      # This covers reads and deletions too. Every store fails a request now and then.
+      - alert: LograftRemoteStorageFailing
+        expr: >-
+          rate(lograft_remote_failures_total[10m]) / rate(lograft_remote_requests_total[10m]) > 0.1
+          and increase(lograft_remote_failures_total[10m]) > 3
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.operation }} requests of {{ $labels.instance }} to remote storage fail"
+
       # Flink keeps a transaction open from one checkpoint to the next. Keep the limit above your longest checkpoint interval.
       - alert: LograftTransactionOpenTooLong
         expr: max by (job) (lograft_oldest_open_transaction_seconds) > 900

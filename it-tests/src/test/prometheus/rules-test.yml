@@ -22,6 +22,7 @@ tests:
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_mirror_lag_seconds{job="lograft",mirror="old"}', values: 300 301+60x10 0}
       - {series: 'lograft_mirror_failed_partitions{job="lograft",mirror="old"}', values: 0 1+0x10 0}
+      - {series: 'lograft_remote_upload_lag_seconds{job="lograft"}', values: 300 301+60x10 0}
       - {series: 'lograft_queue_oldest_record_seconds{job="lograft"}', values: 900 901+60x10 0}
       - {series: 'lograft_group_lag_seconds{job="lograft"}', values: 600 601+0x10 600}
       - {series: 'lograft_oldest_open_transaction_seconds{job="lograft"}', values: 900 901+60x10 0}
@@ -56,6 +57,7 @@ tests:
           - {labels: '{alertname="LograftVoterMissing"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
           - {labels: '{alertname="LograftMirrorBehind"}', value: 1}
+          - {labels: '{alertname="LograftUploadsBehind"}', value: 1}
           - {labels: '{alertname="LograftTransactionOpenTooLong"}', value: 1}
       - expr: *began
         eval_time: 11m
@@ -78,6 +80,12 @@ tests:
       - {series: 'lograft_commit_time_seconds_bucket{job="lograft",le="+Inf"}', values: 0+100x20}
       - {series: 'lograft_commit_time_seconds_bucket{job="calm",le="1"}', values: 0+100x20}
       - {series: 'lograft_commit_time_seconds_bucket{job="calm",le="+Inf"}', values: 0+100x20}
+      - {series: 'lograft_remote_requests_total{job="lograft",operation="get"}', values: 0+100x20}
+      - {series: 'lograft_remote_failures_total{job="lograft",operation="get"}', values: 0+20x20}
+      - {series: 'lograft_remote_requests_total{job="calm",operation="get"}', values: 0+100x20}
+      - {series: 'lograft_remote_failures_total{job="calm",operation="get"}', values: 0+5x20}
+      - {series: 'lograft_remote_requests_total{job="calm",operation="list"}', values: 0 1+0x4 2+0x4 3+0x4 4+0x4}
+      - {series: 'lograft_remote_failures_total{job="calm",operation="list"}', values: 0 1+0x4 2+0x4 3+0x4 4+0x4}
     promql_expr_test:
       - expr: &firing count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 10m
@@ -85,11 +93,13 @@ tests:
       - expr: *firing
         eval_time: 15m
         exp_samples:
+          - {labels: '{alertname="LograftRemoteStorageFailing",job="lograft"}', value: 1}
           - {labels: '{alertname="LograftRequestsFailing",job="lograft"}', value: 1}
           - {labels: '{alertname="LograftWritesSlow",job="lograft"}', value: 1}
       - expr: *firing
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="LograftClientThrottled",job="lograft"}', value: 1}
+          - {labels: '{alertname="LograftRemoteStorageFailing",job="lograft"}', value: 1}
           - {labels: '{alertname="LograftRequestsFailing",job="lograft"}', value: 1}
           - {labels: '{alertname="LograftWritesSlow",job="lograft"}', value: 1}

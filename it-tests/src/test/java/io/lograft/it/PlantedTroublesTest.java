@@ -99,8 +99,10 @@ class PlantedTroublesTest {
                         "LeaderUnreachable",
                         "MirrorBehind",
                         "MirrorFailed",
+                        "RemoteStorageFailing",
                         "RequestsFailing",
                         "TransactionOpenTooLong",
+                        "UploadsBehind",
                         "VoterMissing",
                         "WritesSlow");
     }
