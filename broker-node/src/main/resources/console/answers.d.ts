@@ -19,6 +19,37 @@ type MirrorCopy = MirrorLag & {
   sourceEndOffset: number | null;
   note: string;
 };
+type StoreFailure = { timeMs: number; message: string } | null;
+type BrokerStore = {
+  brokerId: number;
+  url: string | null;
+  behindMs: number;
+  failingSinceMs: number | null;
+  lastFailure: StoreFailure;
+};
+type StoredTopic = {
+  topic: string;
+  uploading: boolean;
+  backup: boolean;
+  partitionCount: number;
+  remoteBytes: number;
+  localBytes: number;
+  waitingRecords: number;
+  behindMs: number;
+  lastUploadMs: number | null;
+  lastFailure: StoreFailure;
+};
+type DeletedTopic = {
+  topic: string;
+  partitionCount: number;
+  remoteBytes: number;
+  deletedMs: number;
+  restorableUntilMs: number | null;
+};
+type CheckedStore = Record<"writeMs" | "readMs" | "listMs" | "deleteMs", number | null> & {
+  brokerId: number;
+  failure: string | null;
+};
 type Setting = { name: string; value: string; source: string };
 type Joining = { brokerId: number; percent: number | null; bytesLeft: number | null };
 type OffsetMove = { partition: string; before: number | null; after: number };
@@ -84,7 +115,12 @@ type Partition = {
   logStart: number | null;
   highWatermark: number | null;
   lastStableOffset: number | null;
+  logEnd: number | null;
   sizeBytes: number | null;
+  /** These three are absent unless the partition has uploaded records. */
+  localStart?: number;
+  remoteEnd?: number;
+  remoteBytes?: number;
   findings: Finding[];
   transaction: { transactionalId: string | null; producerId: string; firstOffset: number; ageMs: number } | null;
 };
@@ -206,6 +242,14 @@ interface Answers {
   transactions: Paged<Transaction>;
   mirrors: Paged<MirrorSummary>;
   mirror: MirrorSummary & Paged<MirrorCopy>;
+  storage: Paged<StoredTopic> & {
+    troubles: string[];
+    brokers: BrokerStore[];
+    silentBrokers: number[];
+    deletedTopics: DeletedTopic[];
+    denial: Denial;
+  };
+  "check-storage": { passed: boolean; brokers: CheckedStore[]; downBrokers: number[] };
   "reset-plan": { moves: OffsetMove[]; offsets: string };
   reset: { former: string };
   produce: { partition: number; offset: number };

@@ -6,6 +6,7 @@ import { group, groups } from "./groups.js";
 import { mirror, mirrors } from "./mirrors.js";
 import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
+import { storage } from "./storage.js";
 import { topic, topicSettings } from "./topic.js";
 import { moves, topics } from "./topics.js";
 import { transactions } from "./transactions.js";
@@ -27,4 +28,5 @@ export const MENU = {
   Queues: { queues, queue },
   Access: { users, acls, quotas },
   Mirrors: { mirrors, mirror },
+  Storage: { storage },
 };

@@ -5,6 +5,7 @@ import { bytes, count } from "./format.js";
 import { lagTime, lastHour, RECORDS, THROUGHPUT } from "./history.js";
 import { feed, live } from "./requests.js";
 import { settings, settingText } from "./settings.js";
+import { tiers } from "./tiers.js";
 import { settingActions, topicActions } from "./topic-actions.js";
 import { openTransaction } from "./transactions.js";
 
@@ -51,6 +52,7 @@ export const topic = (params, left) => {
     part((answer) => [
       el("h2", {}, "Partitions"),
       partitions(params.topic, answer.rows),
+      ...tiers(answer.rows),
       pager(answer, "topic", params),
     ]),
   ];

@@ -51,6 +51,9 @@ final class ConsoleApi {
         views.put("mirrors", visit -> new MirrorPages(visit).list());
         views.put("mirror", visit -> new MirrorPages(visit).mirror());
 
+        views.put("storage", visit -> new StoragePages(visit).status());
+        changes.put("check-storage", visit -> new StoragePages(visit).check());
+
         views.put("clients", visit -> new ClientPages(visit).clients());
         views.put("users", visit -> new AccessPages(visit).users());
         views.put("acls", visit -> new AccessPages(visit).acls());
