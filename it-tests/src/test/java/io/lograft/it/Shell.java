@@ -52,7 +52,7 @@ public record Shell(Path directory, Map<String, String> environment) {
         return asBuilt().run(input, Duration.ofSeconds(60), command.toArray(String[]::new));
     }
 
-    Shell in(Path other) {
+    public Shell in(Path other) {
         return new Shell(other, environment);
     }
 

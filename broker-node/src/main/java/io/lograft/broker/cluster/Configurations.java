@@ -4,7 +4,6 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
-import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionConfiguration.Member;
 import io.lograft.broker.replica.runtime.RemoteSpec;
@@ -72,7 +71,7 @@ final class Configurations {
                 joining(partition),
                 topic.internal(),
                 RemoteSpec.of(
-                        TierConfig.of(topic.configs()),
+                        defaults.tier().with(settings),
                         image.remote().log(new PartitionId(topic.id(), partition.partition()))));
     }
 

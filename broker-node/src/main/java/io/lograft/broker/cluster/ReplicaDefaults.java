@@ -1,6 +1,7 @@
 package io.lograft.broker.cluster;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.validation.ProduceRules;
 
 /**
@@ -9,4 +10,4 @@ import io.lograft.broker.validation.ProduceRules;
  * @param brokerEpoch this process's registration
  * @param produce what batches from clients must be like
  */
-public record ReplicaDefaults(long brokerEpoch, LogConfig log, ProduceRules produce) {}
+public record ReplicaDefaults(long brokerEpoch, LogConfig log, ProduceRules produce, TierConfig tier) {}

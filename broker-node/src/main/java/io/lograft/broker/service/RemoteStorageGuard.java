@@ -3,36 +3,70 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
- * Refuses {@code remote.storage.enable=true} at a broker without a store. Such a topic would keep all its records on the
- * disks while it waits for uploads. Safe for use by several threads.
+ * Refuses {@code remote.storage.enable=true} while a broker has no store. Under that broker a partition would keep all its
+ * records on the disks, and could not read uploaded ones. Safe for use by several threads.
+ *
+ * <p>The guard waits for other brokers, and a {@link CommandBatch} cannot. So it stands between the batch and the
+ * controller.
+ *
+ * @param brokersWithoutStore never fails
  */
-public record RemoteStorageGuard(CommandSubmitter controller, BrokerId self, boolean hasStore)
+public record RemoteStorageGuard(
+        CommandSubmitter controller, Supplier<CompletableFuture<List<BrokerId>>> brokersWithoutStore)
         implements CommandSubmitter {
+    private static final String KEY = SettingTable.REMOTE_STORAGE.topicKey();
+
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
-        Map<String, String> settings = switch (command) {
-            case MetadataCommand.CreateTopic create -> create.configs();
-            case MetadataCommand.PlaceTopic place -> place.topic().configs();
-            case MetadataCommand.AlterTopic alter -> alter.set();
-            default -> Map.of();
+        if (!asksForUploads(command)) {
+            return controller.submit(command);
+        }
+        return brokersWithoutStore
+                .get()
+                .thenCompose(lacking -> lacking.isEmpty() ? controller.submit(command) : refuse(command, lacking));
+    }
+
+    private static boolean asksForUploads(MetadataCommand command) {
+        return switch (command) {
+            case MetadataCommand.CreateTopic create -> asksForUploads(create.configs());
+            case MetadataCommand.PlaceTopic place -> asksForUploads(place.topic());
+            case MetadataCommand.AlterTopic alter -> asksForUploads(alter.set());
+            case MetadataCommand.ChangeTopics all -> all.changes().stream().anyMatch(RemoteStorageGuard::asksForUploads);
+            default -> false;
         };
-        String key = SettingTable.REMOTE_STORAGE.topicKey();
-        return hasStore || !Boolean.parseBoolean(settings.get(key))
-                ? controller.submit(command)
-                : CompletableFuture.completedFuture(CommandReply.refused(
-                        ErrorCode.INVALID_CONFIG,
-                        "topic setting " + key + "=true needs tiered storage, but broker " + self + " has no "
-                                + SettingTable.REMOTE_URL.key()));
+    }
+
+    private static boolean asksForUploads(Map<String, String> settings) {
+        return Boolean.parseBoolean(settings.get(KEY));
+    }
+
+    /** The other topics of a request are still changed. */
+    private CompletableFuture<CommandReply> refuse(MetadataCommand command, List<BrokerId> lacking) {
+        if (!(command instanceof MetadataCommand.ChangeTopics all)) {
+            return CompletableFuture.completedFuture(CommandReply.refused(
+                    ErrorCode.INVALID_CONFIG,
+                    "topic setting " + KEY + "=true needs tiered storage, but broker " + Amount.some(lacking)
+                            + (lacking.size() == 1 ? " has no " : " have no ") + SettingTable.REMOTE_URL.key()));
+        }
+        List<CompletableFuture<CommandReply>> replies = all.changes().stream()
+                .map(change -> asksForUploads(change) ? refuse(change, lacking) : controller.submit(change))
+                .toList();
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+                .thenApply(done -> CommandReply.ok(new CommandReply.Parts(
+                        replies.stream().map(CompletableFuture::join).toList())));
     }
 
     @Override
     public CommandSubmitter redirectedTo(CommandSubmitter other) {
-        return new RemoteStorageGuard(controller.redirectedTo(other), self, hasStore);
+        return controller.redirectedTo(other);
     }
 }

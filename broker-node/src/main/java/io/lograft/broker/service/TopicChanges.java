@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,10 +42,21 @@ public final class TopicChanges {
     private final CommandSubmitter controller;
     private final TopicDefaults defaults;
     private final Supplier<ClusterImage> image;
+    private final Map<String, String> newTopicSettings;
     private final SecureRandom random = new SecureRandom();
 
     /** {@code defaults}: for the values that a request leaves out. */
     public TopicChanges(CommandSubmitter controller, TopicDefaults defaults, Supplier<ClusterImage> image) {
+        this(controller, defaults, image, Map.of());
+    }
+
+    /** {@code newTopicSettings}: a new topic gets each as its own, unless the request sets it. */
+    public TopicChanges(
+            CommandSubmitter controller,
+            TopicDefaults defaults,
+            Supplier<ClusterImage> image,
+            Map<String, String> newTopicSettings) {
+        this.newTopicSettings = newTopicSettings;
         this.controller = controller;
         this.defaults = defaults;
         this.image = image;
@@ -52,7 +64,11 @@ public final class TopicChanges {
 
     /** The same changes as parts of one request: their replies come after the batch has ended. */
     public TopicChanges in(CommandBatch batch) {
-        return new TopicChanges(controller.redirectedTo(batch), defaults, image);
+        return new TopicChanges(controller.redirectedTo(batch), defaults, image, newTopicSettings);
+    }
+
+    public TopicDefaults defaults() {
+        return defaults;
     }
 
     /** {@code partitionCount} and {@code replicationFactor}: 0 for the default. */
@@ -101,7 +117,9 @@ public final class TopicChanges {
 
     /** The settings that a topic has if it is created with these. */
     public SortedMap<String, String> stored(Map<String, String> settings) {
-        return SettingChange.ofTopic(settings, List.of(), image.get().metadataVersion())
+        Map<String, String> all = new TreeMap<>(settings);
+        newTopicSettings.forEach((key, value) -> all.merge(key, value, (own, usual) -> own.isBlank() ? usual : own));
+        return SettingChange.ofTopic(all, List.of(), image.get().metadataVersion())
                 .set();
     }
 

@@ -12,6 +12,7 @@ import io.lograft.broker.fuzz.FuzzedService;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -43,7 +44,7 @@ public final class AdminRequestFuzz {
         return new AdminServiceApi(
                 cluster,
                 cluster,
-                new TopicDefaults(4, 3, 2, FlushMode.OS),
+                new TopicChanges(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
                 new QuorumAdmin(
                         new QuorumReader(new Facts(cluster), broker -> Optional.empty()),
                         broker -> CompletableFuture.completedFuture(Optional.empty()),

@@ -3,6 +3,7 @@ package io.lograft.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
@@ -33,7 +34,7 @@ class ReplicaFeedTest {
 
     private final List<ReplicaSpec> configured = new ArrayList<>();
     private final ReplicaFeed feed =
-            new ReplicaFeed(SELF, new Keeper(), new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20)));
+            new ReplicaFeed(SELF, new Keeper(), new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TierConfig.DEFAULTS));
     private ClusterImage image = ClusterImage.empty();
 
     private final class Keeper implements ReplicaKeeper {

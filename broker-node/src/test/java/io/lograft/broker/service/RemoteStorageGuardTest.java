@@ -4,31 +4,66 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class RemoteStorageGuardTest {
-    private final CommandSubmitter controller = command -> CompletableFuture.completedFuture(CommandReply.OK);
+    private static final String KEY = "remote.storage.enable";
 
-    private CommandReply alter(boolean hasStore, String value) {
-        SortedMap<String, String> set = new TreeMap<>(Map.of("remote.storage.enable", value));
-        return new RemoteStorageGuard(controller, new BrokerId(2), hasStore)
-                .redirectedTo(controller)
-                .submit(new MetadataCommand.AlterTopic("orders", set, new TreeSet<>(), false))
-                .join();
+    private final List<MetadataCommand> submitted = new ArrayList<>();
+    private final List<BrokerId> withoutStore = new ArrayList<>();
+    private final RemoteStorageGuard guard = new RemoteStorageGuard(
+            command -> {
+                submitted.add(command);
+                return CompletableFuture.completedFuture(CommandReply.OK);
+            },
+            () -> CompletableFuture.completedFuture(withoutStore));
+
+    private static MetadataCommand alter(String value) {
+        return new MetadataCommand.AlterTopic("orders", new TreeMap<>(Map.of(KEY, value)), new TreeSet<>(), false);
     }
 
     @Test
-    void aBrokerWithoutAStoreRefusesUploadsAndNamesTheSetting() {
-        assertThat(alter(false, "true").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(alter(false, "true").message()).contains("broker 2 has no remote.storage.url");
-        assertThat(alter(false, "false").isOk()).isTrue();
-        assertThat(alter(true, "true").isOk()).isTrue();
+    void uploadsAreRefusedWhileAnyBrokerHasNoStore() {
+        assertThat(guard.submit(alter("true")).join().isOk()).isTrue();
+
+        withoutStore.add(new BrokerId(2));
+        CommandReply refusal = guard.submit(alter("true")).join();
+
+        assertThat(refusal.error()).isEqualTo(ErrorCode.INVALID_CONFIG);
+        assertThat(refusal.message()).contains("broker 2 has no remote.storage.url");
+        assertThat(guard.submit(alter("false")).join().isOk()).isTrue();
+    }
+
+    @Test
+    void theOtherTopicsOfARequestAreChanged() {
+        withoutStore.add(new BrokerId(2));
+
+        CommandReply whole = guard.submit(new MetadataCommand.ChangeTopics(List.of(alter("true"), alter("false"))))
+                .join();
+
+        assertThat(((CommandReply.Parts) whole.result()).replies())
+                .extracting(CommandReply::error)
+                .containsExactly(ErrorCode.INVALID_CONFIG, ErrorCode.NONE);
+        assertThat(submitted).containsExactly(alter("false"));
+    }
+
+    /** Before metadata version 5 the quorum refuses the setting, which must therefore reach it. */
+    @Test
+    void aNewTopicGetsTheBrokersDefaultUnlessItHasItsOwn() {
+        TopicChanges changes = new TopicChanges(guard, TopicDefaults.STANDARD, ClusterImage::empty, Map.of(KEY, "true"));
+
+        assertThat(changes.stored(Map.of())).containsEntry(KEY, "true");
+        assertThat(changes.stored(Map.of(KEY, ""))).containsEntry(KEY, "true");
+        assertThat(changes.stored(Map.of(KEY, "false"))).doesNotContainEntry(KEY, "true");
     }
 }

@@ -12,6 +12,7 @@ import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TailConfig;
 import io.lograft.broker.log.config.TailRoom;
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.sim.world.SimThreads;
@@ -129,7 +130,7 @@ final class SimProcess implements SimThreads.Processor {
                 SessionConfig.Limits.STANDARD);
         return new ClusterMember.Settings(
                 session,
-                new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20)),
+                new ReplicaDefaults(-1, log, ProduceRules.of(1 << 20), TierConfig.DEFAULTS),
                 cluster.readsFromFollowers()
                         ? ReplicaSettings.DEFAULT.withReadsFromFollowers()
                         : ReplicaSettings.DEFAULT,

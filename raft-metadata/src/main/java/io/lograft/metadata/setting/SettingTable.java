@@ -448,12 +448,23 @@ public final class SettingTable {
             .described("If true, leaders upload the topic's records to remote.storage.url. A compacted topic is"
                     + " uploaded as a backup, and keeps all its records on the brokers too.");
 
-    public static final Setting<Long> LOCAL_RETENTION_MS = ofRemoteTopics("local.retention.ms", longsFrom(-2))
+    public static final Setting<Boolean> TIERS_NEW_TOPICS = broker(REMOTE, "log.remote.storage.enable", flag())
+            .byDefault(false)
+            .described("If true, a topic that a client creates gets remote.storage.enable=true, unless the request sets"
+                    + " that itself. Existing topics do not change. Give all brokers the same value.");
+
+    public static final Setting<Long> LOCAL_RETENTION_MS = broker(REMOTE, "log.local.retention.ms", longsFrom(-2))
+            .topicKey("local.retention.ms")
+            .newInMetadata()
+            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
             .byDefault(-2)
             .described("An uploaded segment is deleted from the brokers when its newest record has this age. -1 means"
                     + " no limit, and -2 the value of retention.ms.");
 
-    public static final Setting<Long> LOCAL_RETENTION_BYTES = ofRemoteTopics("local.retention.bytes", longsFrom(-2))
+    public static final Setting<Long> LOCAL_RETENTION_BYTES = broker(REMOTE, "log.local.retention.bytes", longsFrom(-2))
+            .topicKey("local.retention.bytes")
+            .newInMetadata()
+            .changes(AT_RUN_TIME_WITH_KAFKA_PARITY)
             .byDefault(-2)
             .described("A partition's oldest uploaded segments are deleted from the brokers as long as the remaining"
                     + " ones have at least this size. -1 means no limit, and -2 the value of retention.bytes.");

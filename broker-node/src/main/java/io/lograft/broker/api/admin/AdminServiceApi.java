@@ -10,7 +10,6 @@ import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -84,7 +83,6 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private final ClusterState state;
     private final CommandSubmitter controller;
     private final TopicChanges changes;
-    private final TopicDefaults defaults;
     private final QuorumAdmin quorum;
     private final Leadership leadership;
     private final Assignment assignment;
@@ -94,7 +92,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
      * Hands everything to the controller.
      *
      * @param state this broker's view of the cluster
-     * @param defaults for the values that a request for a new topic leaves out
+     * @param changes turns requests about topics into commands
      * @param quorum the metadata quorum's part
      * @param leadership serves the calls about leaders and fencing
      * @param assignment serves reassignments
@@ -103,15 +101,14 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     public AdminServiceApi(
             ClusterState state,
             CommandSubmitter controller,
-            TopicDefaults defaults,
+            TopicChanges changes,
             QuorumAdmin quorum,
             Leadership leadership,
             Assignment assignment,
             Deletion deletion) {
         this.state = state;
         this.controller = controller;
-        this.changes = new TopicChanges(controller, defaults, state::image);
-        this.defaults = defaults;
+        this.changes = changes;
         this.quorum = quorum;
         this.leadership = leadership;
         this.assignment = assignment;
@@ -148,7 +145,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
     private TopicResult withWarning(NewTopic asked, TopicResult made) {
         ClusterImage image = state.image();
         int known = image.replicaBrokers().size();
-        int usual = Math.min(defaults.replicationFactor(), known);
+        int usual = Math.min(changes.defaults().replicationFactor(), known);
         if (made.hasFailure() || asked.getReplicationFactor() != 0 || made.getReplicationFactor() >= usual) {
             return made;
         }

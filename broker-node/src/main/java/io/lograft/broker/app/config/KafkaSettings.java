@@ -25,6 +25,9 @@ final class KafkaSettings {
     private static final String NO_SECURITY =
             "security.dir turns on TLS, SASL and ACLs for all listeners; see docs/operations/security.md";
 
+    private static final String NO_STORAGE_PLUGINS = "tiered storage needs no plugin, and does not read a plugin's objects;"
+            + " remote.storage.url=s3://BUCKET/PREFIX turns it on; see docs/operations/remote-storage.md";
+
     private static final String SELECTOR_CLASS = "replica.selector.class";
     private static final String RACK_SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
@@ -99,10 +102,12 @@ final class KafkaSettings {
                     "broker.id is always given, a different number for each broker",
                     Set.of("false"),
                     "broker.id.generation.enable"),
+            missing(NO_STORAGE_PLUGINS, Set.of("false"), "remote.log.storage.system.enable"),
+            missing(NO_STORAGE_PLUGINS, Set.of(), "rlmm.config.*", "rsm.config.*"),
             missing(
-                    "Kafka's storage plugins are not used; remote.storage.url turns tiered storage on",
+                    "it is a topic's setting; log.remote.storage.enable=true gives it to new topics",
                     Set.of("false"),
-                    "remote.log.storage.system.enable"),
+                    SettingTable.REMOTE_STORAGE.topicKey()),
             missing(NO_SECURITY, Set.of("plaintext"), "security.inter.broker.protocol"),
             missing(NO_SECURITY, Set.of("true"), "allow.everyone.if.no.acl.found"),
             missing(
@@ -165,7 +170,6 @@ final class KafkaSettings {
                             "log.flush.*",
                             "log.index.size.max.bytes",
                             "log.initial.task.delay.ms",
-                            "log.local.retention.*",
                             "log.message.downconversion.enable",
                             "log.message.format.version",
                             "log.preallocate",
@@ -188,7 +192,9 @@ final class KafkaSettings {
                             "producer.purgatory.purge.interval.requests",
                             "queued.max.*",
                             "quota.window.*",
-                            "remote.*",
+                            "remote.fetch.*",
+"remote.list.*",
+"remote.log.*",
                             "replica.fetch.*",
                             "replica.high.watermark.checkpoint.interval.ms",
                             "replica.socket.*",

@@ -1,8 +1,10 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.store.S3Access;
 import io.lograft.metadata.setting.SettingTable;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -11,9 +13,11 @@ import java.util.Optional;
  * @param url empty if this broker has none
  * @param cacheBytes empty to derive it from the heap
  * @param deleteDelay how long the objects of a deleted topic are kept
+ * @param tier the local retention of topics that have none of their own
+ * @param newTopicSettings what a new topic gets unless its creator sets the same key
  */
 public record RemoteConfig(
-        Optional<String> url, S3Access s3, Optional<Long> cacheBytes, long uploadBytesPerSecond, Duration deleteDelay) {
+        Optional<String> url, S3Access s3, Optional<Long> cacheBytes, long uploadBytesPerSecond, Duration deleteDelay, TierConfig tier, Map<String, String> newTopicSettings) {
 
     static RemoteConfig read(ConfigValues values) throws ConfigException {
         Optional<String> url = values.optional(SettingTable.REMOTE_URL);
@@ -30,6 +34,18 @@ public record RemoteConfig(
                 s3,
                 values.optional(SettingTable.REMOTE_CACHE_BYTES),
                 values.optional(SettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
-                values.value(SettingTable.REMOTE_DELETE_DELAY));
+                values.value(SettingTable.REMOTE_DELETE_DELAY),
+                TierConfig.ofBroker(
+                        values.value(SettingTable.LOCAL_RETENTION_MS), values.value(SettingTable.LOCAL_RETENTION_BYTES)),
+                newTopicSettings(values));
+    }
+
+    private static Map<String, String> newTopicSettings(ConfigValues values) throws ConfigException {
+        boolean tiers = values.value(SettingTable.TIERS_NEW_TOPICS);
+        values.require(
+                !tiers || values.optional(SettingTable.REMOTE_URL).isPresent(),
+                SettingTable.TIERS_NEW_TOPICS,
+                "false, unless " + SettingTable.REMOTE_URL.key() + " is set");
+        return tiers ? Map.of(SettingTable.REMOTE_STORAGE.topicKey(), "true") : Map.of();
     }
 }

@@ -16,7 +16,6 @@ import io.lograft.broker.kafka.KafkaService;
 import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.RuntimeChanges;
-import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
@@ -92,8 +91,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                         services.quorum(),
                         parts.directories(),
                         new KafkaService.Topics(
-                                new TopicChanges(parts.topicCommands(), config.topics(), session::image),
-                                session::submit,
+                                parts.topicChanges(), parts.timedTopicCommands(),
                                 kafka.createsTopics()),
                         new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
                         security.forKafka(session::submit),

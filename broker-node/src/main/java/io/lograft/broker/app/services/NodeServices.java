@@ -20,6 +20,7 @@ import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.api.queue.QueueFacts;
 import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.remote.StoreSurvey;
 import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
@@ -38,11 +39,15 @@ import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.RemoteStorageGuard;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TimedSubmitter;
+import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Makes the gRPC services of a broker out of its parts. */
 public final class NodeServices {
@@ -67,8 +72,23 @@ public final class NodeServices {
                     session::image,
                     config.brokerId(),
                     config.operations().deletesTopics());
-            return new RemoteStorageGuard(
-                    deleting, config.brokerId(), config.remote().url().isPresent());
+            return new RemoteStorageGuard(deleting, this::brokersWithoutStore);
+        }
+
+        /** The same for the batch of a request that names its timeout. */
+        public TimedSubmitter timedTopicCommands() {
+            return (command, timeoutMs) -> new RemoteStorageGuard(
+                            checked -> session.submit(checked, timeoutMs), this::brokersWithoutStore)
+                    .submit(command);
+        }
+
+        public TopicChanges topicChanges() {
+            return new TopicChanges(topicCommands(), config.topics(), session::image, config.remote().newTopicSettings());
+        }
+
+        private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
+            return new StoreSurvey(config.brokerId(), config.remote().url().isPresent(), new PeerCalls(peers()::channelTo))
+                    .brokersWithoutStore(session.image());
         }
 
         public PeerChannels peers() {
@@ -126,7 +146,7 @@ public final class NodeServices {
                 new AdminServiceApi(
                         state,
                         parts.topicCommands(),
-                        parts.config().topics(),
+ parts.topicChanges(),
                         new QuorumAdmin(
                                 shared.quorum(),
                                 new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),

@@ -29,6 +29,16 @@ public record TierConfig(Mode mode, long localMs, long localBytes, long uploadIn
 
     /** From a topic's settings, which the quorum has checked. */
     public static TierConfig of(Map<String, String> topic) {
+        return DEFAULTS.with(topic);
+    }
+
+    /** A broker's local retention, for topics that have none of their own. */
+    public static TierConfig ofBroker(long localMs, long localBytes) {
+        return new TierConfig(DEFAULTS.mode, localMs, localBytes, DEFAULTS.uploadIntervalMs);
+    }
+
+    /** A topic's settings over the broker's. The mode depends on the topic alone, so all brokers agree on it. */
+    public TierConfig with(Map<String, String> topic) {
         boolean isEnabled = SettingTable.REMOTE_STORAGE.ofTopic(topic).orElse(false);
         boolean isPaused = SettingTable.REMOTE_COPY_DISABLED.ofTopic(topic).orElse(false);
         boolean deletes = SettingTable.REMOTE_DELETE_ON_DISABLE.ofTopic(topic).orElse(false);
@@ -36,9 +46,9 @@ public record TierConfig(Mode mode, long localMs, long localBytes, long uploadIn
         Mode disabled = deletes ? Mode.DISCARD : Mode.KEEP;
         return new TierConfig(
                 isEnabled ? enabled : disabled,
-                SettingTable.LOCAL_RETENTION_MS.ofTopic(topic).orElse(AS_WHOLE),
-                SettingTable.LOCAL_RETENTION_BYTES.ofTopic(topic).orElse(AS_WHOLE),
-                SettingTable.REMOTE_UPLOAD_INTERVAL.ofTopic(topic).orElse(DEFAULTS.uploadIntervalMs));
+                SettingTable.LOCAL_RETENTION_MS.ofTopic(topic).orElse(localMs),
+                SettingTable.LOCAL_RETENTION_BYTES.ofTopic(topic).orElse(localBytes),
+                SettingTable.REMOTE_UPLOAD_INTERVAL.ofTopic(topic).orElse(uploadIntervalMs));
     }
 
     /** How long uploaded segments stay on the brokers. */

@@ -13,6 +13,7 @@ import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
@@ -62,7 +63,7 @@ final class AdminServiceApiTest {
     private final AdminServiceApi api = new AdminServiceApi(
             cluster,
             cluster,
-            DEFAULTS,
+            new TopicChanges(cluster, DEFAULTS, cluster::image),
             new QuorumAdmin(
                     new QuorumReader(new Facts(), broker -> Optional.empty()),
                     broker -> CompletableFuture.completedFuture(Optional.of(new Voter(

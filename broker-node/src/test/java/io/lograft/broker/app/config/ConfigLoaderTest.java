@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TierConfig;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumTimings;
@@ -199,6 +200,28 @@ class ConfigLoaderTest {
                 .hasMessageContaining(setting.substring(0, setting.indexOf('=')))
                 .hasMessageContaining("allowed: ")
                 .hasMessageNotContaining("hunter22");
+    }
+
+    @Test
+    void theDefaultsOfTieredTopicsHaveKafkasNames() throws Exception {
+        RemoteConfig remote = load(
+                        "remote.storage.url=file:///mnt/history",
+                        "log.remote.storage.enable=true",
+                        "log.local.retention.ms=1h",
+                        "log.local.retention.bytes=5000")
+                .remote();
+
+        assertThat(remote.newTopicSettings()).isEqualTo(Map.of("remote.storage.enable", "true"));
+        assertThat(remote.tier().with(Map.of("local.retention.bytes", "-2"))).isEqualTo(TierConfig.ofBroker(3_600_000, -2));
+        assertThatThrownBy(() -> load("log.remote.storage.enable=true")).hasMessageContaining("unless remote.storage.url is set");
+    }
+
+    @Test
+    void kafkasStoragePluginIsAnsweredWithTheSettingThatReplacesIt() {
+        for (String setting : List.of("remote.log.storage.system.enable=true", "rsm.config.storage.s3.bucket.name=history")) {
+            assertThatThrownBy(() -> load(setting)).hasMessageContaining("remote.storage.url=s3://BUCKET/PREFIX");
+        }
+        assertThatThrownBy(() -> load("remote.storage.bucket=history")).hasMessageContaining("remote.storage.bucket");
     }
 
     @Test
