@@ -137,7 +137,7 @@ groups:
         annotations:
           summary: "mirror {{ $labels.mirror }} no longer copies {{ $value }} partitions"
 
-      # Records leave the disks only after their upload, so the disks fill meanwhile.
+      # The local retention waits for uploads, so the disks fill meanwhile.
       - alert: LograftUploadsBehind
         expr: lograft_remote_upload_lag_seconds > 300
         for: 5m

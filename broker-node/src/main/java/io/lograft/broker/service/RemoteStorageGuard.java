@@ -40,7 +40,8 @@ public record RemoteStorageGuard(
             case MetadataCommand.CreateTopic create -> asksForUploads(create.configs());
             case MetadataCommand.PlaceTopic place -> asksForUploads(place.topic());
             case MetadataCommand.AlterTopic alter -> asksForUploads(alter.set());
-            case MetadataCommand.ChangeTopics all -> all.changes().stream().anyMatch(RemoteStorageGuard::asksForUploads);
+            case MetadataCommand.ChangeTopics all ->
+                all.changes().stream().anyMatch(RemoteStorageGuard::asksForUploads);
             default -> false;
         };
     }

@@ -37,7 +37,8 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
             SettingTable.ofTopics().forEach((key, setting) -> {
                 // The quorum refuses uploads. If they were left out, the user would rely on a copy that does not exist.
-                boolean asksForUploads = setting.equals(SettingTable.REMOTE_STORAGE) && "true".equals(change.set.get(key));
+                boolean asksForUploads =
+                        setting.equals(SettingTable.REMOTE_STORAGE) && "true".equals(change.set.get(key));
                 if (setting.isNewInMetadata() && !asksForUploads) {
                     change.set.computeIfPresent(key, (same, value) -> setting.allows(value) ? null : value);
                     change.removed.remove(key);

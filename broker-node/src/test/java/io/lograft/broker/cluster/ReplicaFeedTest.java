@@ -33,8 +33,10 @@ class ReplicaFeedTest {
     private static final BrokerId SELF = new BrokerId(1);
 
     private final List<ReplicaSpec> configured = new ArrayList<>();
-    private final ReplicaFeed feed =
-            new ReplicaFeed(SELF, new Keeper(), new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TierConfig.DEFAULTS));
+    private final ReplicaFeed feed = new ReplicaFeed(
+            SELF,
+            new Keeper(),
+            new ReplicaDefaults(-1, LogConfig.DEFAULTS, ProduceRules.of(1 << 20), TierConfig.DEFAULTS));
     private ClusterImage image = ClusterImage.empty();
 
     private final class Keeper implements ReplicaKeeper {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 final class StorageFindingsTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_000);
-    private static final Optional<StorageStatus.Incident> FAILURE = Optional.of(new StorageStatus.Incident(NOW, "wrong key"));
+    private static final Optional<StorageStatus.Incident> FAILURE =
+            Optional.of(new StorageStatus.Incident(NOW, "wrong key"));
 
     private static StorageStatus.Broker broker(int id, String url, boolean isFailing, int behindMinutes) {
         return new StorageStatus.Broker(
@@ -34,7 +35,8 @@ final class StorageFindingsTest {
 
     @Test
     void eachTroubleNamesItsBrokersOnce() {
-        StorageStatus status = status(true, broker(1, "s3://b", true, 7), broker(2, "s3://b", true, 0), broker(3, "", true, 9));
+        StorageStatus status =
+                status(true, broker(1, "s3://b", true, 7), broker(2, "s3://b", true, 0), broker(3, "", true, 9));
 
         assertThat(StorageFindings.troubles(status, NOW))
                 .containsExactly(
@@ -51,7 +53,8 @@ final class StorageFindingsTest {
                 new StorageStatus.Uploaded(0, 80, 8_000, false, Optional.empty()),
                 Optional.of(new StorageStatus.Leader(0, 60, 100, 4_000, Duration.ofMinutes(6), Optional.empty())));
 
-        assertThat(StorageFindings.ofPartition(status(true, broker(1, "", false, 0), broker(2, "s3://b", true, 6)), partition))
+        assertThat(StorageFindings.ofPartition(
+                        status(true, broker(1, "", false, 0), broker(2, "s3://b", true, 6)), partition))
                 .extracting(Finding::what)
                 .containsExactly(
                         "is led by broker 2, whose remote storage is failing (wrong key)",

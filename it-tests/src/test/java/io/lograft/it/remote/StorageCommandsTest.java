@@ -87,7 +87,8 @@ class StorageCommandsTest {
         operator.sees("storage status", "events +tiered +3 +[1-9]\\d+ +\\d+ +0 +0 s ");
         assertThat(operator.runs("storage status")).doesNotContain("plain");
         assertThat(operator.runs("storage status events -o json")).contains("\"remoteEnd\":10", "\"troubles\":[]");
-        assertThat(operator.runs("storage verify")).containsPattern("^\\d+ intact objects with \\d+ bytes of records in 3 partitions\\n");
+        assertThat(operator.runs("storage verify"))
+                .containsPattern("^\\d+ intact objects with \\d+ bytes of records in 3 partitions\\n");
     }
 
     private void writeFiveToEachPartition() {
@@ -109,7 +110,8 @@ class StorageCommandsTest {
         Files.writeString(keys, S3Server.ACCESS_KEY + ":hunter22");
         writeFiveToEachPartition();
 
-        operator.sees("storage check", "error: REMOTE_STORAGE_UNAVAILABLE: the check failed at 3 of 3 brokers.*" + cause);
+        operator.sees(
+                "storage check", "error: REMOTE_STORAGE_UNAVAILABLE: the check failed at 3 of 3 brokers.*" + cause);
         operator.sees("cluster health", "NOT_HEALTHY: .*remote storage has been failing at .*" + cause);
         operator.sees("partition explain events:0", "whose remote storage is failing .*" + cause);
         operator.sees("storage status", "events +tiered +3 +\\d+ +\\d+ +15 .*" + cause);
@@ -129,7 +131,8 @@ class StorageCommandsTest {
         try (ObjectStore store = s3.store()) {
             String missing = firstObject(store, 0);
             String damaged = firstObject(store, 1);
-            String unknown = clusterId + "/" + "f".repeat(32) + "/0/" + Path.of(missing).getFileName();
+            String unknown =
+                    clusterId + "/" + "f".repeat(32) + "/0/" + Path.of(missing).getFileName();
             byte[] bytes = store.get(damaged);
             bytes[1_000] ^= 1;
             store.put(damaged, List.of(ByteBuffer.wrap(bytes)));
@@ -159,6 +162,7 @@ class StorageCommandsTest {
 
     private void aTopicIsDeleted() {
         operator.runs("topic delete events");
-        operator.sees("storage status", "(?s)no topic uses remote storage.*RESTORABLE-UNTIL.*\\nevents .* ago +20\\d\\d-");
+        operator.sees(
+                "storage status", "(?s)no topic uses remote storage.*RESTORABLE-UNTIL.*\\nevents .* ago +20\\d\\d-");
     }
 }

@@ -25,8 +25,9 @@ final class KafkaSettings {
     private static final String NO_SECURITY =
             "security.dir turns on TLS, SASL and ACLs for all listeners; see docs/operations/security.md";
 
-    private static final String NO_STORAGE_PLUGINS = "tiered storage needs no plugin, and does not read a plugin's objects;"
-            + " remote.storage.url=s3://BUCKET/PREFIX turns it on; see docs/operations/remote-storage.md";
+    private static final String NO_STORAGE_PLUGINS =
+            "tiered storage needs no plugin, and does not read a plugin's objects;"
+                    + " remote.storage.url=s3://BUCKET/PREFIX turns it on; see docs/operations/remote-storage.md";
 
     private static final String SELECTOR_CLASS = "replica.selector.class";
     private static final String RACK_SELECTOR = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
@@ -193,8 +194,8 @@ final class KafkaSettings {
                             "queued.max.*",
                             "quota.window.*",
                             "remote.fetch.*",
-"remote.list.*",
-"remote.log.*",
+                            "remote.list.*",
+                            "remote.log.*",
                             "replica.fetch.*",
                             "replica.high.watermark.checkpoint.interval.ms",
                             "replica.socket.*",

@@ -17,7 +17,13 @@ import java.util.Optional;
  * @param newTopicSettings what a new topic gets unless its creator sets the same key
  */
 public record RemoteConfig(
-        Optional<String> url, S3Access s3, Optional<Long> cacheBytes, long uploadBytesPerSecond, Duration deleteDelay, TierConfig tier, Map<String, String> newTopicSettings) {
+        Optional<String> url,
+        S3Access s3,
+        Optional<Long> cacheBytes,
+        long uploadBytesPerSecond,
+        Duration deleteDelay,
+        TierConfig tier,
+        Map<String, String> newTopicSettings) {
 
     static RemoteConfig read(ConfigValues values) throws ConfigException {
         Optional<String> url = values.optional(SettingTable.REMOTE_URL);
@@ -36,7 +42,8 @@ public record RemoteConfig(
                 values.optional(SettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(SettingTable.REMOTE_DELETE_DELAY),
                 TierConfig.ofBroker(
-                        values.value(SettingTable.LOCAL_RETENTION_MS), values.value(SettingTable.LOCAL_RETENTION_BYTES)),
+                        values.value(SettingTable.LOCAL_RETENTION_MS),
+                        values.value(SettingTable.LOCAL_RETENTION_BYTES)),
                 newTopicSettings(values));
     }
 

@@ -91,8 +91,7 @@ public final class KafkaEndpoints implements AutoCloseable {
                         services.quorum(),
                         parts.directories(),
                         new KafkaService.Topics(
-                                parts.topicChanges(), parts.timedTopicCommands(),
-                                kafka.createsTopics()),
+                                parts.topicChanges(), parts.timedTopicCommands(), kafka.createsTopics()),
                         new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
                         security.forKafka(session::submit),
                         metrics),

@@ -25,7 +25,8 @@ public final class ClusterMemberSettings {
         StorageConfig storage = config.storage();
         return new ClusterMember.Settings(
                 session(config, storages, listener),
-                new ReplicaDefaults(-1, storage.log(), storage.produce(), config.remote().tier()),
+                new ReplicaDefaults(
+                        -1, storage.log(), storage.produce(), config.remote().tier()),
                 replica(config),
                 partitionLoops,
                 new ClusterMember.Upkeep(

@@ -83,11 +83,16 @@ public final class NodeServices {
         }
 
         public TopicChanges topicChanges() {
-            return new TopicChanges(topicCommands(), config.topics(), session::image, config.remote().newTopicSettings());
+            return new TopicChanges(
+                    topicCommands(),
+                    config.topics(),
+                    session::image,
+                    config.remote().newTopicSettings());
         }
 
         private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
-            return new StoreSurvey(config.brokerId(), config.remote().url().isPresent(), new PeerCalls(peers()::channelTo))
+            return new StoreSurvey(
+                            config.brokerId(), config.remote().url().isPresent(), new PeerCalls(peers()::channelTo))
                     .brokersWithoutStore(session.image());
         }
 
@@ -146,7 +151,7 @@ public final class NodeServices {
                 new AdminServiceApi(
                         state,
                         parts.topicCommands(),
- parts.topicChanges(),
+                        parts.topicChanges(),
                         new QuorumAdmin(
                                 shared.quorum(),
                                 new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),

@@ -75,7 +75,8 @@ final class KeySurvey {
                 step.advanced();
             }
             // A short listing has reached the newest keys. Asking for more of them would follow a busy leader for ever.
-            if (listing.size() < ObjectStore.KEYS_MAX && last.equals(listing.getLast().key())) {
+            if (listing.size() < ObjectStore.KEYS_MAX
+                    && last.equals(listing.getLast().key())) {
                 String folderEnd = last.substring(0, last.lastIndexOf('/') + 1) + "~";
                 last = folderEnd.compareTo(last) > 0 ? folderEnd : last;
             }

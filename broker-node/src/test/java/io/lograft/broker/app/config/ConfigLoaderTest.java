@@ -212,13 +212,16 @@ class ConfigLoaderTest {
                 .remote();
 
         assertThat(remote.newTopicSettings()).isEqualTo(Map.of("remote.storage.enable", "true"));
-        assertThat(remote.tier().with(Map.of("local.retention.bytes", "-2"))).isEqualTo(TierConfig.ofBroker(3_600_000, -2));
-        assertThatThrownBy(() -> load("log.remote.storage.enable=true")).hasMessageContaining("unless remote.storage.url is set");
+        assertThat(remote.tier().with(Map.of("local.retention.bytes", "-2")))
+                .isEqualTo(TierConfig.ofBroker(3_600_000, -2));
+        assertThatThrownBy(() -> load("log.remote.storage.enable=true"))
+                .hasMessageContaining("unless remote.storage.url is set");
     }
 
     @Test
     void kafkasStoragePluginIsAnsweredWithTheSettingThatReplacesIt() {
-        for (String setting : List.of("remote.log.storage.system.enable=true", "rsm.config.storage.s3.bucket.name=history")) {
+        for (String setting :
+                List.of("remote.log.storage.system.enable=true", "rsm.config.storage.s3.bucket.name=history")) {
             assertThatThrownBy(() -> load(setting)).hasMessageContaining("remote.storage.url=s3://BUCKET/PREFIX");
         }
         assertThatThrownBy(() -> load("remote.storage.bucket=history")).hasMessageContaining("remote.storage.bucket");

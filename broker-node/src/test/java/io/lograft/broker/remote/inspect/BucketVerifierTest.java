@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies what the real uploader has stored: about a dozen objects, some of which are listed in pages. */
 final class BucketVerifierTest {
-    private final TieredBroker broker = new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");
+    private final TieredBroker broker =
+            new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");
     private final List<VerifyStorageResponse> steps = new ArrayList<>();
     private Runnable beforeEachRequest = () -> {};
     private long requestMs;
@@ -74,7 +75,9 @@ final class BucketVerifierTest {
     }
 
     private List<UnnamedKeys> unnamed() {
-        return steps.stream().flatMap(step -> step.getUnnamedKeysList().stream()).toList();
+        return steps.stream()
+                .flatMap(step -> step.getUnnamedKeysList().stream())
+                .toList();
     }
 
     private long objectCount() {
@@ -92,7 +95,9 @@ final class BucketVerifierTest {
         assertThat(objectCount()).isEqualTo(broker.objects().size());
         assertThat(steps.stream().mapToLong(VerifyStorageResponse::getSizeBytes).sum())
                 .isEqualTo(broker.pointer().extent().sizeBytes());
-        assertThat(steps.stream().mapToInt(VerifyStorageResponse::getPartitionCount).sum())
+        assertThat(steps.stream()
+                        .mapToInt(VerifyStorageResponse::getPartitionCount)
+                        .sum())
                 .isEqualTo(1);
         assertThat(problems()).isEmpty();
         assertThat(unnamed()).isEmpty();
@@ -105,7 +110,10 @@ final class BucketVerifierTest {
         for (int at = 0; at < bytes.length; at++) {
             bytes[at] ^= 1;
             verify();
-            assertThat(problems()).as("byte %d", at).extracting(StorageProblem::getKey).containsExactly(object.key());
+            assertThat(problems())
+                    .as("byte %d", at)
+                    .extracting(StorageProblem::getKey)
+                    .containsExactly(object.key());
             bytes[at] ^= 1;
         }
     }
@@ -138,7 +146,9 @@ final class BucketVerifierTest {
                         first -> assertThat(first.getMessage()).contains("it is shorter"),
                         second -> assertThat(second.getMessage()).contains("it is longer"));
         assertThat(objectCount()).isEqualTo(objects.size() - 2);
-        assertThat(broker.store.calls).filteredOn(call -> call.endsWith(RemoteKeys.OBJECT)).hasSameSizeAs(objects);
+        assertThat(broker.store.calls)
+                .filteredOn(call -> call.endsWith(RemoteKeys.OBJECT))
+                .hasSameSizeAs(objects);
     }
 
     @Test
@@ -155,7 +165,11 @@ final class BucketVerifierTest {
         for (Map.Entry<String, Manifest> fault : wrong.entrySet()) {
             broker.store.objects.put(broker.pointer().manifestKey(), ManifestCodec.encode(fault.getValue()));
             verify();
-            assertThat(problems()).singleElement().extracting(StorageProblem::getMessage).asString().contains(fault.getKey());
+            assertThat(problems())
+                    .singleElement()
+                    .extracting(StorageProblem::getMessage)
+                    .asString()
+                    .contains(fault.getKey());
         }
     }
 

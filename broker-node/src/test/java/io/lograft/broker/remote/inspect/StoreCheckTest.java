@@ -38,7 +38,8 @@ final class StoreCheckTest {
         assertThat(check(shared, shared, shared))
                 .hasSize(3)
                 .allMatch(broker -> broker.getFailure().isEmpty())
-                .allMatch(broker -> broker.hasWriteMs() && broker.hasReadMs() && broker.hasListMs() && broker.hasDeleteMs());
+                .allMatch(broker ->
+                        broker.hasWriteMs() && broker.hasReadMs() && broker.hasListMs() && broker.hasDeleteMs());
         assertThat(shared.objects).isEmpty();
     }
 
