@@ -28,6 +28,7 @@
 #   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
 #   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
 #   make bench-queues     how fast workers empty a queue, beside Kafka (bench/queues.sh)
+#   make bench-tiering    what tiered storage costs writers and readers, and saves moves (bench/tiering.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
 #   make bench-restart    how soon a broker with 50 GB in 1,000 partitions serves again (bench/restart.sh)
@@ -156,6 +157,10 @@ bench-mirror:
 .PHONY: bench-queues
 bench-queues:
 	bench/queues.sh
+
+.PHONY: bench-tiering
+bench-tiering:
+	bench/tiering.sh
 
 bench-transactions:
 	bench/transactions.sh

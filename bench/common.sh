@@ -62,11 +62,12 @@ table() {
         END { flush() }'
 }
 
-# start_three DIRECTORY: three new brokers, which are stopped and deleted by stop_three or when the benchmark ends. Sets `brokers_pids`
-# and `three_started_ms`.
+# start_three DIRECTORY [AT_EXIT]: three new brokers, which are stopped and deleted by stop_three or when the benchmark ends. Sets
+# `brokers_pids` and `three_started_ms`. AT_EXIT is a function that calls stop_three, for a benchmark that has more to clean up.
 start_three() {
   three=$1
-  trap stop_three EXIT
+  at_exit=${2:-stop_three}
+  trap '"$at_exit"' EXIT
   find_ports
   rm -rf "$three"
   # shellcheck disable=SC2034  # for the benchmarks
@@ -86,6 +87,19 @@ start_kafka() {
   trap '"$peer/cluster.sh" stop; rm -rf "${PEER_HOME:?}/data"' EXIT
   "$peer/setup.sh" >&2
   "$peer/cluster.sh" start 3 >&2
+}
+
+# cpu_ms PID…
+cpu_ms() {
+  local pid
+  for pid in "$@"; do sed 's/.*) //' "/proc/$pid/stat"; done \
+    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d\n", ticks * 1000 / hz }'
+}
+
+# forget_cached DIRECTORY: drops its files from the page cache. Files may be deleted meanwhile.
+forget_cached() {
+  sync
+  find "$1" -type f -size +64k -exec dd if={} iflag=nocache count=0 status=none \; 2> /dev/null || true
 }
 
 # memory_mib VmRSS|VmHWM: the resident memory of each of the three, now or at its peak.

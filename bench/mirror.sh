@@ -18,13 +18,6 @@ records=${RECORDS:-5000000} codec=${CODEC:-lz4} partitions=6
 work=$dir/mirror-data
 [[ -n $peer ]] || { note "error: this benchmark needs Kafka"; exit 2; }
 
-# cpu_ms PID…
-cpu_ms() {
-  local pid
-  for pid in "$@"; do sed 's/.*) //' "/proc/$pid/stat"; done \
-    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d\n", ticks * 1000 / hz }'
-}
-
 # The records that the target has appended to the topic. Asking over HTTP costs it almost nothing.
 copied() {
   curl -fsS "http://127.0.0.1:$((port + 2))/metrics?detail=topic" \
