@@ -18,7 +18,7 @@
 #                         then as long under transactions, and under a queue (TESTS=SoakTest, TransactionSoakTest or QueueSoakTest: only one)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
-#   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka (bench/compare.sh says what can be set)
+#   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka and NATS (bench/compare.sh says what can be set)
 #   make bench-kafka      the part of it in which Kafka's own load tools run against both
 #   make bench-counts     context switches, system calls and fsyncs for one small batch (bench/counts.sh)
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)

@@ -6,23 +6,36 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * Prints the results of compare.sh as Markdown, a table for each test, and draws Lograft's rates as multiples of Kafka's.
+ * Prints the results of compare.sh as Markdown, a table for each test, and draws the rates as multiples of Kafka's.
  * Arguments: the results (test, case, system, figure, value), and the SVG file to write.
  */
 public final class Report {
     private static final String RATE = "records/s";
     private static final String KAFKA = "Kafka";
-    private static final Map<String, String> SYSTEM_NAMES =
-            Map.of(KAFKA, KAFKA, "Lograft", "Lograft, Kafka's client", "SDK", "Lograft");
+    private static final Map<String, Look> LOOKS = Map.of(
+            KAFKA, new Look(KAFKA, "black"),
+            "Kafka-fsync", new Look("Kafka with fsync", "#777777"),
+            "NATS", new Look("NATS", "#5aa469"),
+            "NATS-fsync", new Look("NATS with fsync", "#8e5ea2"),
+            "Lograft", new Look("Lograft, Kafka's client", "#d9822b"),
+            "SDK", new Look("Lograft", "#1f6fb2"));
 
     private static final int LABEL_WIDTH = 330;
     private static final int PLOT_WIDTH = 440;
     private static final int ROW_HEIGHT = 20;
     private static final int TOP = 64;
 
-    private record Row(String test, String name, String system) {}
+    /** How a system appears in tables and in the plot. */
+    private record Look(String name, String colour) {}
+
+    private record Row(String test, String name, String system) {
+        Look look() {
+            return LOOKS.get(system);
+        }
+    }
 
     private record Spread(double median, double min, double max) {
         static Spread of(List<Double> values) {
@@ -35,9 +48,9 @@ public final class Report {
             return new Spread(median / divisor, min / divisor, max / divisor);
         }
 
-        @Override
-        public String toString() {
-            String digits = median >= 100 ? "%,.0f" : median >= 1 ? "%.1f" : "%.2f";
+        /** Has two decimals if the median is below {@code fineBelow}. */
+        String format(double fineBelow) {
+            String digits = median >= 100 ? "%,.0f" : median >= fineBelow ? "%.1f" : "%.2f";
             return text(digits + " (" + digits + "–" + digits + ")", median, min, max);
         }
     }
@@ -77,7 +90,7 @@ public final class Report {
         for (Row row : rowsOf(test)) {
             List<String> cells = new ArrayList<>();
             cells.add(row.name().equals(lastName) ? "" : row.name());
-            cells.add(SYSTEM_NAMES.get(row.system()));
+            cells.add(row.look().name());
             figures.forEach(figure -> cells.add(cell(row, figure)));
             System.out.println("| " + String.join(" | ", cells) + " |");
             lastName = row.name();
@@ -88,9 +101,13 @@ public final class Report {
     private String cell(Row row, String figure) {
         List<Double> values = rows.get(row).get(figure);
         if (!figure.equals(RATE)) {
-            return values == null ? "" : Spread.of(values).toString();
+            return values == null ? "" : Spread.of(values).format(figure.endsWith(" ms") ? 10 : 1);
         }
-        return Spread.of(values).over(1_000) + " | " + (hasRatio(row) ? text("%.2f", ratio(row).median()) : "");
+        return Spread.of(values).over(1_000).format(1) + " | " + (hasRatio(row) ? ratioText(ratio(row).median()) : "");
+    }
+
+    private static String ratioText(double ratio) {
+        return text(ratio < 0.1 ? "%.3f" : "%.2f", ratio);
     }
 
     private boolean hasRatio(Row row) {
@@ -117,9 +134,9 @@ public final class Report {
         StringBuilder svg = new StringBuilder(text("""
                 <svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" font-family="sans-serif" font-size="12">
                 <rect width="100%%" height="100%%" fill="white"/>
-                <text x="10" y="20" font-size="14">Lograft's rate as a multiple of Kafka's median: median, min and max</text>
-                <text x="10" y="38"><tspan fill="#1f6fb2">■ own client</tspan> <tspan fill="#d9822b">■ Kafka's client</tspan></text>
-                """, LABEL_WIDTH + PLOT_WIDTH + 20, bottom + 10));
+                <text x="10" y="20" font-size="14">Rate as a multiple of Kafka's median: median, min and max</text>
+                <text x="10" y="38">%s</text>
+                """, LABEL_WIDTH + PLOT_WIDTH + 20, bottom + 10, legend(bars)));
         for (int times = 0; times <= top; times++) {
             svg.append(text("""
                     <path d="M%1$.0f %2$dV%3$d" stroke="%4$s"/><text x="%1$.0f" y="%5$d" text-anchor="middle">%6$d</text>
@@ -131,11 +148,19 @@ public final class Report {
         return svg + "</svg>\n";
     }
 
+    private static String legend(List<Row> bars) {
+        return bars.stream()
+                .map(Row::look)
+                .distinct()
+                .map(look -> text("<tspan fill=\"%s\">■ %s</tspan>", look.colour(), look.name()))
+                .collect(Collectors.joining(" "));
+    }
+
     private String bar(Row row, int middle, double unit) {
         Spread pixels = ratio(row).over(1 / unit);
-        String colour = row.system().equals("SDK") ? "#1f6fb2" : "#d9822b";
+        String colour = row.look().colour();
         return text("<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s, %s</text>", LABEL_WIDTH - 8, middle + 4, row.test(), row.name())
-                + text("<path d=\"M%d %dh%.0f\" stroke=\"%s\" stroke-width=\"14\" opacity=\".8\"/>", LABEL_WIDTH, middle, pixels.median(), colour)
+                + text("<path d=\"M%d %dh%.0f\" stroke=\"%s\" stroke-width=\"14\" opacity=\".8\"/>", LABEL_WIDTH, middle, Math.max(1, pixels.median()), colour)
                 + text("<path d=\"M%.0f %dH%.0f\" stroke=\"black\"/>\n", LABEL_WIDTH + pixels.min(), middle, LABEL_WIDTH + pixels.max());
     }
 

@@ -20,7 +20,7 @@ lograft() { "$home/bin/lograft" --bootstrap "127.0.0.1:$port" "$@"; }
 # kafka_java [JVM_OPTION…] CLASS ARGUMENT…: runs a class with Kafka's jars, in a JVM as Kafka's scripts start it.
 kafka_java() {
   "$java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -Dpeer.log=ERROR \
-    "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*" "$@"
+    "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*${peer_classes:+:$peer_classes}" "$@"
 }
 # json_number FIELD JSON
 json_number() { sed -n "s/.*\"$1\":\([0-9.E]*\).*/\1/p" <<< "$2"; }

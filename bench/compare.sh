@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # Measures three brokers of Lograft and three of Kafka in turn, on this machine. Both are warmed until their rate stands still.
-# Lograft fsyncs, Kafka does not. Prints median, min and max of each figure, and draws the rates.
+# Lograft fsyncs, Kafka does not. Two cases also run on Kafka with fsync, and on NATS JetStream without and with fsync.
+# Prints median, min and max of each figure, and draws the rates.
 #
 #   KAFKA_PEER  "none" measures Lograft alone, with its own client. By default the scripts in bench/kafka fetch and run Kafka
 #   RUNS        rounds through all cases (3)
 #   CASES       regular expression for the names of the cases below that run (all)
 #   TESTS       the same for the tests of a case, but for its first, which always runs (all)
-#   SYSTEMS     ("Kafka Lograft SDK"): "Lograft" has Kafka's client, "SDK" its own
+#   SYSTEMS     ("Kafka Lograft SDK Kafka-fsync NATS NATS-fsync"): "Lograft" has Kafka's client, "SDK" its own
+#   NATS_SERVER the program (nats-server on the PATH). Without it NATS is left out, and "NATS-fsync" needs version 2.10
+#   WARM_UP     "no" skips the warm-up, which is good only for trying the script
 #   WIRES       "plaintext", the default, "TLS" or both
 #   SCALE       percent of the records of each case (100)
 #   BENCH_DIR   where data and results go (target/bench); data are deleted in the end
@@ -15,17 +18,18 @@ set -euo pipefail
 
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+: "${SYSTEMS:=Kafka Lograft SDK Kafka-fsync NATS NATS-fsync}"
 # shellcheck source-path=SCRIPTDIR
 . "$home/bench/systems.sh"
 results=$dir/results-$(date +%Y%m%d-%H%M%S).tsv
 trap stop_all EXIT
 
 # Name | how it differs from `usual`. The first test of each fills the topic that the others read.
-usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= linger=0 warm=0 pinned= tests=produce only=Kafka,SDK'
-readonly everyone=only=Kafka,Lograft,SDK
+usual='size=1024 count=300000 batch=131072 partitions=6 replicas=3 codec=none keyed= rate= linger=0 warm=0 pinned= tests=produce only=Kafka,SDK also='
+readonly everyone=only=Kafka,Lograft,SDK more_peers=also=Kafka-fsync,NATS,NATS-fsync
 cases="100 B | size=100 count=4000000 tests=produce,consume
 200 B | size=200 count=3000000 tests=produce,consume $everyone
-1 KiB | count=800000 tests=produce,consume,consume_cold,consume_beside_writes $everyone
+1 KiB | count=800000 tests=produce,consume,consume_cold,consume_beside_writes $everyone $more_peers
 10 KiB | size=10240 count=60000 tests=produce,consume
 200 B, batches of 16 KiB | size=200 count=2000000 batch=16384 tests=produce,consume only=Kafka,Lograft
 1 KiB, batches of 16 KiB | count=400000 batch=16384 tests=produce,consume only=Kafka,Lograft
@@ -38,10 +42,18 @@ cases="100 B | size=100 count=4000000 tests=produce,consume
 1 KiB, 1,000 partitions | partitions=1000
 1 KiB, 1 replica | replicas=1
 1 KiB, 1 core | count=800000 pinned=yes tests=produce,consume
-1 KiB, 2,000 a second | rate=2000 warm=10000 count=16000 tests=latency
+1 KiB, 2,000 a second | rate=2000 warm=10000 count=16000 tests=latency $more_peers
 1 KiB, 2,000 a second, linger 2 ms | rate=2000 linger=2 warm=10000 count=16000 tests=latency
 1 KiB, 2,000 a second, linger 5 ms | rate=2000 linger=5 warm=10000 count=16000 tests=latency
 1 KiB, 10,000 a second | rate=10000 warm=50000 count=80000 tests=latency"
+
+# The systems under `also` run only these tests, each with this percentage of the case's records, so that a round stays short.
+# NATS-fsync writes too few records to time their reading.
+declare -A percent=(
+  [Kafka-fsync produce]=100 [Kafka-fsync consume]=100 [Kafka-fsync latency]=100
+  [NATS produce]=20 [NATS consume]=20 [NATS latency]=100
+  [NATS-fsync produce]=1 [NATS-fsync latency]=25
+)
 
 # figure NAME VALUE: of the test that runs; not kept during the warm-up.
 figure() {
@@ -112,6 +124,13 @@ set_case() {
   count=$((count * ${SCALE:-100} / 100)) warm=$((warm * ${SCALE:-100} / 100))
 }
 
+# run_test: `test` on `system`, with that system's share of the records.
+run_test() {
+  local share=100
+  [[ ,$also, != *,$system,* ]] || share=${percent[$system ${test/read_into_memory/consume}]:-0}
+  ((share == 0)) || topic=bench-$topics-$system count=$((count * share / 100)) warm=$((warm * share / 100)) "$test"
+}
+
 # The systems take turns after each test, as the speed of a shared machine changes from minute to minute. A read is over in a
 # second or two, so it is repeated.
 run_case() {
@@ -126,15 +145,15 @@ run_case() {
   done
   ((++topics))
   for system in $systems; do
-    [[ ,$only, == *,$system,* ]] || continue
+    [[ ,$only,$also, == *,$system,* && -n ${pids[$system]} ]] || continue
     topic=bench-$topics-$system
     create_topic
-    test=$first "$first"
+    test=$first run_test
     if ((${#others[@]})); then entered+=("$system"); else delete_topic; fi
   done
   for test in "${others[@]}"; do
     ((${#entered[@]})) || break
-    for system in "${entered[@]}"; do topic=bench-$topics-$system "$test"; done
+    for system in "${entered[@]}"; do run_test; done
     entered=("${entered[@]:1}" "${entered[0]}")
   done
   for system in "${entered[@]}"; do topic=bench-$topics-$system delete_topic; done
@@ -166,7 +185,10 @@ for wire in ${WIRES:-plaintext}; do
   wire_name=
   [[ $wire == plaintext ]] || wire_name=", $wire"
   start_all
-  for system in $systems; do warm_up; done
+  for system in $systems; do
+    # NATS has no JIT compiler, and Kafka-fsync shares its brokers with Kafka.
+    [[ ${WARM_UP:-} == no || $system == NATS* || ($system == Kafka-fsync && " $systems " == *" Kafka "*) ]] || warm_up
+  done
   for ((run = 1; run <= ${RUNS:-3}; run++)); do
     while IFS='|' read -r name settings <&3; do
       name=${name% }

@@ -4,11 +4,15 @@ data=$dir/data
 systems=SDK
 [[ -z $peer ]] || systems=${SYSTEMS:-Kafka Lograft SDK}
 all_cores=$(taskset -cp $$ | sed 's/.* //')
+peer_classes=$dir/peer-classes
 declare -A address pids directory
+# shellcheck source-path=SCRIPTDIR
+. "$home/bench/nats.sh"
 
-# With TLS both use certificates of one authority, with clients and between brokers, and check every request's rights.
+# With TLS both use certificates of one authority, with clients and between brokers, and check every request's rights. NATS runs
+# only in plaintext. A system that is left out has no `pids`.
 start_all() {
-  local properties=$dir/kafka.properties own=$data/security/broker-1 secure=()
+  local system properties=$dir/kafka.properties own=$data/security/broker-1 secure=()
   [[ $wire != TLS ]] || secure=(--secure)
   find_ports
   rm -rf "$data"
@@ -27,12 +31,22 @@ start_all() {
   address[Lograft]=127.0.0.1:$((port + 3))
   pids[Lograft]=$(pgrep -f "BrokerMain.*$data/") directory[Lograft]=$data
   pids[SDK]=${pids[Lograft]} directory[SDK]=$data
-  [[ -z $peer ]] || "$peer/setup.sh" >&2
+  if [[ -n $peer ]]; then
+    "$peer/setup.sh" >&2
+    "$jdk/bin/javac" -proc:none -d "$peer_classes" -cp "$PEER_HOME/libs/*" "$home"/bench/peers/{KafkaWrites,PacedWrites}.java
+  fi
   if [[ $systems == *Kafka* ]]; then
     EXTRA_PROPS=$properties "$peer/cluster.sh" start 3 >&2
     address[Kafka]=$("$peer/cluster.sh" bootstrap)
     pids[Kafka]=$(cat "$PEER_HOME"/run/*.pid) directory[Kafka]=$PEER_HOME/data
+    # The same brokers: flush.messages is a setting of the topic.
+    address[Kafka-fsync]=${address[Kafka]} pids[Kafka-fsync]=${pids[Kafka]} directory[Kafka-fsync]=${directory[Kafka]}
   fi
+  for system in $systems; do
+    [[ $system == NATS* ]] || continue
+    pids[$system]=
+    if [[ $wire != TLS ]] && nats_can_run "$system"; then start_nats "$system"; fi
+  done
   # Lines of the sample log, joined and cut to 1 KiB: the tools' own records cannot be compressed.
   tr '\n' ' ' < "$home/docs/samples/dpkg.log" | fold -b -w 1024 | sed '$d' > "$dir/text"
 }
@@ -40,6 +54,7 @@ start_all() {
 stop_all() {
   local job
   for job in $(jobs -p); do kill -- "-$job" 2> /dev/null || true; done
+  stop_nats
   [[ -n $port ]] || return 0
   lograft local stop --dir "$data" --port "$port" > /dev/null 2>&1 || true
   [[ -z $peer ]] || "$peer/cluster.sh" stop
@@ -73,17 +88,22 @@ kafka_tool() {
 }
 
 create_topic() {
-  local minimum=min.insync.replicas=$((replicas > 1 ? 2 : 1))
-  if [[ $system == Kafka ]]; then
-    kafka_tool TopicCommand --create --partitions "$partitions" --replication-factor "$replicas" --config "$minimum"
-  else
-    lograft --security "$security" topic create "$topic" -p "$partitions" -r "$replicas" -c "$minimum"
-  fi > /dev/null
+  local minimum=min.insync.replicas=$((replicas > 1 ? 2 : 1)) flush=()
+  [[ $system != Kafka-fsync ]] || flush=(--config flush.messages=1)
+  case $system in
+    Kafka*) kafka_tool TopicCommand --create --partitions "$partitions" --replication-factor "$replicas" --config "$minimum" "${flush[@]}" ;;
+    NATS*) nats_tool create "$replicas" ;;
+    *) lograft --security "$security" topic create "$topic" -p "$partitions" -r "$replicas" -c "$minimum" ;;
+  esac > /dev/null
   await_calm
 }
 
 delete_topic() {
-  if [[ $system == Kafka ]]; then kafka_tool TopicCommand --delete; else lograft --security "$security" topic delete "$topic"; fi > /dev/null
+  case $system in
+    Kafka*) kafka_tool TopicCommand --delete ;;
+    NATS*) nats_tool delete ;;
+    *) lograft --security "$security" topic delete "$topic" ;;
+  esac > /dev/null
   await_calm
 }
 
@@ -99,8 +119,21 @@ await_calm() {
 }
 
 # Both print: records, records a second, the client's CPU seconds ("-" if unknown), and a writer's p50, p99 and p99.9 in ms.
-write_records() { if [[ $system == SDK ]]; then sdk_write; else kafka_write; fi; }
-read_records() { if [[ $system == SDK ]]; then sdk_perf consume; else kafka_read; fi; }
+write_records() {
+  case $system in
+    SDK) sdk_write ;;
+    NATS*) nats_write ;;
+    *) if [[ -n $rate ]]; then paced_write kafka_paced; else kafka_write; fi ;;
+  esac
+}
+
+read_records() {
+  case $system in
+    SDK) sdk_perf consume ;;
+    NATS*) nats_read ;;
+    *) kafka_read ;;
+  esac
+}
 
 sdk_write() {
   local options=(--batch-bytes "$batch" --compression "$codec" --warm-up-records "$warm" ${keyed:+--keyed})
@@ -125,12 +158,26 @@ timed() {
   { time "$@"; } 2>&1 | tail -n 2 | awk 'NR == 1 { last = $0 } END { print $1 + $2, last }'
 }
 
+# paced_write COMMAND…: runs a tool that takes the arguments of peers/PacedWrites.java.
+paced_write() {
+  timed "$@" "$warm" "$count" "${rate:-0}" "$size" | awk -v warm="$warm" '{ print $2, $3, (warm ? "-" : $1), $4, $5, $6 }'
+}
+
+kafka_paced() {
+  local properties=$dir/producer.properties
+  {
+    [[ -z $security ]] || cat "$security/client.properties"
+    printf '%s\n' "bootstrap.servers=${address[$system]}" "batch.size=$batch" "linger.ms=$linger"
+  } > "$properties"
+  kafka_java KafkaWrites "$properties" "$topic" "$@" 2>> "$dir/tools.log"
+}
+
 # All settings but these are the producer's defaults.
 kafka_write() {
-  local options=(--num-records $((warm + count)) --warmup-records "$warm" --throughput "${rate:--1}")
+  local options=(--num-records $((warm + count)) --warmup-records "$warm" --throughput -1)
   if [[ $codec == none ]]; then options+=(--record-size "$size"); else options+=(--payload-file "$dir/text"); fi
   timed kafka_tool ProducerPerformance "${options[@]}" ${keyed:+--key-distribution range --record-key-range 65536} \
-    --command-property "batch.size=$batch" "compression.type=$codec" ${rate:+"linger.ms=$linger"} \
+    --command-property "batch.size=$batch" "compression.type=$codec" \
     | awk -v warm="$warm" '{ sub(/steady state /, ""); print $2, $5, (warm ? "-" : $1), $17, $23, $26 }'
 }
 

@@ -1,0 +1,80 @@
+# NATS JetStream for systems.sh; to be sourced. The system "NATS" has the server's defaults. "NATS-fsync" is a second cluster, with
+# `sync_interval: always`.
+# shellcheck shell=bash disable=SC2034,SC2154  # it shares its variables with systems.sh
+nats_server=${NATS_SERVER:-$(PATH=$PATH:/usr/sbin type -P nats-server || true)}
+nats_home=$dir/nats
+nats_client_version=2.26.4
+nats_client=$nats_home/jnats-$nats_client_version.jar
+nats_pids=()
+
+# nats_can_run SYSTEM: says why not, if the server is missing or too old for it.
+nats_can_run() {
+  if [[ ! -x $nats_server ]]; then
+    note "$1 is left out: install nats-server, or set NATS_SERVER to the program"
+  elif [[ $1 == NATS-fsync && $("$nats_server" --version) =~ \ v2\.[0-9]\. ]]; then
+    note "$1 is left out: sync_interval needs version 2.10, and this is $("$nats_server" --version)"
+  else
+    return 0
+  fi
+  return 1
+}
+
+# start_nats SYSTEM: three new servers on loopback. They start in turn, because servers that dial each other at the same moment can
+# leave one of them outside the cluster.
+start_nats() {
+  local port id own=$nats_home/data/$1 always='' started=() addresses=()
+  [[ $1 != NATS-fsync ]] || always='sync_interval: always'
+  [[ -f $nats_client ]] || mvn -B -q -f "$home/bench/kafka/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
+    "-Dartifact=io.nats:jnats:$nats_client_version" "-DoutputDirectory=$nats_home" >&2
+  "$jdk/bin/javac" -d "$peer_classes" -cp "$nats_client" "$home"/bench/peers/{NatsLoad,PacedWrites}.java
+  find_ports
+  rm -rf "$own" "$nats_home/$1"-?.log
+  mkdir -p "$own"
+  for id in 1 2 3; do
+    cat > "$own/$id.conf" << END
+server_name: server-$id
+listen: 127.0.0.1:$((port + id))
+jetstream {
+  store_dir: "$own/$id"
+  $always
+}
+cluster {
+  name: bench
+  listen: 127.0.0.1:$((port + 10 + id))
+  routes: [nats://127.0.0.1:$((port + 11 + id % 3)), nats://127.0.0.1:$((port + 11 + (id + 1) % 3))]
+}
+END
+    "$nats_server" --config "$own/$id.conf" > "$nats_home/$1-$id.log" 2>&1 < /dev/null &
+    started+=($!) nats_pids+=($!) addresses+=("127.0.0.1:$((port + id))")
+    await_nats "$1" "$id" 'Server is ready'
+  done
+  for id in 1 2 3; do await_nats "$1" "$id" 'new .*metadata leader'; done
+  address[$1]=$(IFS=,; echo "${addresses[*]}") pids[$1]=${started[*]} directory[$1]=$own
+  note "3 servers of $1 have started ($("$nats_server" --version))"
+}
+
+# await_nats SYSTEM ID PATTERN: waits a minute at most for this line in a server's log.
+await_nats() {
+  for _ in {1..300}; do
+    if grep -qs "$3" "$nats_home/$1-$2.log"; then return 0; fi
+    sleep 0.2
+  done
+  note "error: server $2 of $1 has not joined its cluster; see $nats_home/$1-$2.log"
+  return 1
+}
+
+stop_nats() {
+  ((${#nats_pids[@]})) || return 0
+  kill "${nats_pids[@]}" 2> /dev/null || true
+  wait "${nats_pids[@]}" 2> /dev/null || true
+  nats_pids=()
+  rm -rf "$nats_home/data"
+}
+
+# nats_tool ACTION ARGUMENT…: with the heap of Kafka's tools.
+nats_tool() {
+  "$java" -Xmx512m -cp "$peer_classes:$nats_client" NatsLoad "${address[$system]}" "$topic" "$partitions" "$@" 2>> "$dir/tools.log"
+}
+
+nats_write() { paced_write nats_tool write; }
+nats_read() { timed nats_tool read "$count" | awk '{ print $2, $3, $1 }'; }
