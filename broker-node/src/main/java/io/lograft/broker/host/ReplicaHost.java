@@ -3,6 +3,7 @@ package io.lograft.broker.host;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.LoopSweep;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
@@ -125,7 +126,8 @@ public final class ReplicaHost {
         checkpoints = new HostCheckpoints(directory, this::unlessClosed, ports, running);
         for (EventLoop loop : setup.loops().all()) {
             contexts.put(loop, new LoopContext(loop, setup.settings().retention(), checkpoints::recordSoon));
-            loop.scheduleEvery(LOG_TICK_MS, () -> tickLogs(loop));
+            LoopSweep<PartitionRuntime> ticks = new LoopSweep<>(loop, running.values(), each -> tickLog(each, loop));
+            loop.scheduleEvery(LOG_TICK_MS, ticks::begin);
         }
         setup.loops().loopFor(0).scheduleEvery(ROOM_LOOK_MS, () -> unlessClosed(this::lookForRoom));
     }
@@ -336,11 +338,9 @@ public final class ReplicaHost {
         return Optional.ofNullable(running.get(id));
     }
 
-    private void tickLogs(EventLoop loop) {
-        for (PartitionRuntime runtime : running.values()) {
-            if (runtime.loop() == loop && !runtime.isStopped()) {
-                runtime.tickLog();
-            }
+    private static void tickLog(PartitionRuntime runtime, EventLoop loop) {
+        if (runtime.loop() == loop && !runtime.isStopped()) {
+            runtime.tickLog();
         }
     }
 

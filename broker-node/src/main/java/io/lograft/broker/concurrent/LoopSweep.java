@@ -1,0 +1,42 @@
+package io.lograft.broker.concurrent;
+
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
+/**
+ * Visits many items on a loop, where each visit may wait for the disk. A sweep that takes long goes on in further tasks,
+ * so that the loop and the sockets of its {@link SharedThread} are served in between. Owned by: that loop.
+ */
+public final class LoopSweep<T> {
+    private final EventLoop loop;
+    private final Iterable<T> items;
+    private final Consumer<T> visit;
+    private Iterator<T> unvisited = Collections.emptyIterator();
+
+    /** The items' iterator must tolerate changes, as that of a concurrent collection does. */
+    public LoopSweep(EventLoop loop, Iterable<T> items, Consumer<T> visit) {
+        this.loop = loop;
+        this.items = items;
+        this.visit = visit;
+    }
+
+    /** Begins a sweep, unless one is under way. */
+    public void begin() {
+        if (!unvisited.hasNext()) {
+            unvisited = items.iterator();
+            proceed();
+        }
+    }
+
+    private void proceed() {
+        long endMs = loop.clock().nowMs() + SharedThread.TURN_MS;
+        while (unvisited.hasNext()) {
+            if (loop.clock().nowMs() >= endMs) {
+                loop.execute(this::proceed);
+                return;
+            }
+            visit.accept(unvisited.next());
+        }
+    }
+}
