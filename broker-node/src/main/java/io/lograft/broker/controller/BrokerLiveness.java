@@ -27,6 +27,8 @@ import java.util.TreeMap;
  *                                                                 and is probed, unless its voter answers
  * </pre>
  *
+ * <p>A broker without a stream gets the session timeout once more if the controller {@link #wasDeaf}.
+ *
  * <p>Owned by: the controller's loop. Calls need no order beyond that of time, but {@link #elected} comes first; call
  * {@link #tick} when {@link #nextDeadlineMs} is reached.
  */
@@ -52,6 +54,8 @@ public final class BrokerLiveness {
         private long deadlineMs;
         /** It was the controller before this one, and nothing has been heard of it since. */
         private boolean isSuspect;
+        /** Since its last stream, it is neither known to be gone nor has had more time for a deaf controller. */
+        private boolean mayBeUnheard = true;
 
         private final Deque<Long> fencedAtMs = new ArrayDeque<>();
 
@@ -145,6 +149,7 @@ public final class BrokerLiveness {
         }
         if (tracked.ref.equals(broker)) {
             tracked.hasStream = true;
+            tracked.mayBeUnheard = true;
             tracked.dueAt(nowMs + settings.sessionTimeoutMs());
         }
     }
@@ -168,6 +173,7 @@ public final class BrokerLiveness {
             return;
         }
         if (tracked.isDraining) {
+            tracked.mayBeUnheard = false;
             tracked.dueAt(nowMs);
             return;
         }
@@ -183,6 +189,7 @@ public final class BrokerLiveness {
     public void answered(BrokerRef broker, long brokerEpoch, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
+            tracked.mayBeUnheard &= brokerEpoch == broker.epoch();
             tracked.dueAt(brokerEpoch == broker.epoch() ? nowMs + settings.sessionTimeoutMs() : nowMs);
         }
     }
@@ -191,7 +198,24 @@ public final class BrokerLiveness {
     public void absent(BrokerRef broker, long nowMs) {
         Tracked tracked = present(broker);
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
+            tracked.mayBeUnheard = false;
             tracked.dueAt(nowMs);
+        }
+    }
+
+    /**
+     * The controller could not read its sockets during this time. Brokers end their streams to a silent controller, and
+     * need several round trips for a new one, which a controller that has only just woken up has not served yet.
+     */
+    public void wasDeaf(long sinceMs, long nowMs) {
+        if (nowMs - sinceMs <= settings.streamGraceMs()) {
+            return;
+        }
+        for (Tracked tracked : brokers.values()) {
+            if (!tracked.isFenced && !tracked.hasStream && tracked.mayBeUnheard) {
+                tracked.mayBeUnheard = false;
+                tracked.dueAt(nowMs + settings.sessionTimeoutMs());
+            }
         }
     }
 

@@ -250,15 +250,16 @@ final class ControllerRuntime implements CommittedListener {
         wrongClocks = now;
     }
 
-    /** Hands over where other voters are there, but no broker finds this controller. */
     private void fenceOverdue(long heardUntilMs) {
         if (isController) {
             List<LivenessEffect> effects = new ArrayList<>();
+            liveness.wasDeaf(heardUntilMs, loop.clock().nowMs());
             liveness.tick(heardUntilMs, effects);
             execute(effects);
         }
     }
 
+    /** Hands over where other voters are there, but no broker finds this controller. */
     private void handOverIfUnreachable() {
         Quorum voting = quorum;
         boolean isLeading = isController && voting != null;

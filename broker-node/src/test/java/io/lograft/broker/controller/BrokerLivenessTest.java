@@ -94,6 +94,31 @@ final class BrokerLivenessTest {
     }
 
     @Test
+    void aControllerThatWasDeafWaitsOnceMoreForBrokersWithoutAStream() {
+        liveness.opened(ONE, 0);
+        liveness.broke(ONE, 5_000, effects);
+        liveness.wasDeaf(3_000, 5_000);
+        assertThat(fencedAt(7_999)).isEmpty();
+
+        liveness.wasDeaf(8_000, 9_000);
+        assertThat(fencedAt(8_000)).containsExactly(ONE, TWO);
+    }
+
+    @Test
+    void aControllerThatWasDeafDoesNotWaitForASilentStreamOrAClosedPort() {
+        liveness.opened(ONE, 0);
+        liveness.absent(TWO, 2_900);
+        liveness.wasDeaf(3_000, 5_000);
+        assertThat(fencedAt(3_000)).containsExactly(ONE, TWO);
+    }
+
+    @Test
+    void aShortWaitForTheSocketsGivesNobodyMoreTime() {
+        liveness.wasDeaf(3_000, 3_300);
+        assertThat(fencedAt(3_000)).containsExactly(ONE, TWO);
+    }
+
+    @Test
     void comingBackWithinTheGraceIsEnough() {
         openBoth();
         liveness.broke(ONE, 1_000, effects);
