@@ -104,7 +104,8 @@ final class SegmentDump {
         SegmentFrames frames = frames(file, start, end);
         long lastOffset = base - 1;
         boolean isPastRange = false;
-        while (!isPastRange) {
+        // A broker that overwrites its zeros lets no batch end there, and a slow dump would follow it on and on.
+        while (!isPastRange && frames.nextPosition() < end) {
             if (!frames.next()) {
                 SegmentFrames again = frames.damage() == null ? frames : reread(file, frames);
                 if (again == frames) {

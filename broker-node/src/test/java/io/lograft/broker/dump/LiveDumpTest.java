@@ -2,14 +2,23 @@ package io.lograft.broker.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +75,33 @@ final class LiveDumpTest {
         Files.write(active, new byte[] {1}, StandardOpenOption.APPEND);
         assertThat(Dumps.verify(root).kind("notice")).anyMatch(line -> line.contains("torn tail of 5001 bytes"));
         sample.closeCleanly();
+    }
+
+    @Test
+    void aDumpThatIsSlowerThanTheBrokerEndsWhereTheFileEndedAtItsStart() throws IOException {
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        builder.append(0, null, new byte[40_000], List.of());
+        byte[] batch = builder.build(BatchOptions.plain(Compression.NONE));
+        int batchCount = 20;
+        Path segment = root.toPath().resolve("00000000000000000000.log");
+        Files.write(segment, batch);
+        Files.write(segment, new byte[1_000], StandardOpenOption.APPEND);
+        AtomicInteger shown = new AtomicInteger();
+        try (RandomAccessFile broker = new RandomAccessFile(segment.toFile(), "rw");
+                PrintStream out = new PrintStream(new OutputStream() {
+                    private int written = 1;
+
+                    @Override
+                    public void write(int next) throws IOException {
+                        if (next == '\n' && shown.incrementAndGet() < batchCount) {
+                            broker.seek((long) written++ * batch.length);
+                            broker.write(Arrays.copyOf(batch, batch.length + 1_000));
+                        }
+                    }
+                })) {
+            LogDump.run(DumpOptions.DEFAULTS.withPath(segment.toString()), out);
+        }
+        assertThat(shown.get()).isBetween(2, batchCount / 2);
     }
 
     private int dumpUntil(AtomicBoolean isDone) {
