@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator sets up remote storage with a mistake, and then watches it while keys go wrong and objects are lost. */
 @Tag("storage")
+@Tag("quick")
 class StorageCommandsTest {
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3);
