@@ -188,7 +188,12 @@ interface Answers {
   };
   broker: { directories: Directory[]; settings: Setting[] };
   events: Paged<{ timeMs: number; kind: string; text: string }>;
-  topics: Paged<Topic> & { silentBrokers: number[]; denial: Denial };
+  topics: Paged<Topic> & {
+    silentBrokers: number[];
+    denial: Denial;
+    deleted: { name: string; id: string; partitionCount: number; deletedMs: number | null }[];
+    restoreDenial: Denial;
+  };
   topic: Paged<Partition> & {
     settings: Setting[];
     state: string;
@@ -267,6 +272,7 @@ interface Answers {
   "create-topic": object;
   "configure-topic": object;
   "grow-topic": object;
+  "restore-topic": object;
   "delete-topic": object;
   "delete-offsets": object;
   "delete-group": object;

@@ -1,4 +1,4 @@
-// The dialogs that create, change and delete a topic, and that write a record.
+// The dialogs that create, change, delete and restore a topic, and that write a record.
 import { address, choice, el, field, lines, row } from "./elements.js";
 import { amount } from "./format.js";
 import { ask } from "./requests.js";
@@ -23,6 +23,19 @@ export const createTopic = (denial) => ({
     await ask("create-topic", values, "POST");
     location.hash = address("topic", { topic: values.topic });
     return `Topic ${values.topic} is created.`;
+  },
+});
+
+/** @param {string} topic @param {string} id @param {string | null} denial @returns {Action} */
+export const restoreTopic = (topic, id, denial) => ({
+  label: "Restore",
+  title: `Restore topic ${topic}`,
+  denial,
+  fields: () => [el("p", {}, "It gets back its settings, its uploaded records and the offsets of its groups.")],
+  run: async () => {
+    await ask("restore-topic", { topic, id }, "POST");
+    location.hash = address("topic", { topic });
+    return `Topic ${topic} is restored.`;
   },
 });
 

@@ -1,9 +1,9 @@
 // The list of topics, and the moves of partitions.
-import { actions } from "./actions.js";
+import { action, actions } from "./actions.js";
 import { choice, el, field, heading, link, pager, search, silence, state, table } from "./elements.js";
-import { bytes, count, rate } from "./format.js";
+import { bytes, count, rate, time } from "./format.js";
 import { feed, live } from "./requests.js";
-import { createTopic } from "./topic-actions.js";
+import { createTopic, restoreTopic } from "./topic-actions.js";
 
 /** @import { Page } from "./requests.js" */
 
@@ -38,9 +38,24 @@ export const topics = (params, left) => {
         params.filter ? "No topic matches the filter." : "No topics yet.",
       ),
       pager(answer, "topics", params),
+      ...deletedTopics(answer),
     ]),
   ];
 };
+
+/** @param {Answers["topics"]} answer */
+function deletedTopics({ deleted, restoreDenial }) {
+  if (deleted.length === 0) return [];
+  return [
+    el("h2", {}, "Deleted topics in remote storage"),
+    table(deleted, {
+      Topic: (one) => one.name,
+      "#Partitions": (one) => count(one.partitionCount),
+      Deleted: (one) => (one.deletedMs === null ? "just now" : time(one.deletedMs)),
+      "#": (one) => action(restoreTopic(one.name, one.id, restoreDenial)),
+    }),
+  ];
+}
 
 /** @param {Joining} replica */
 function progress(replica) {

@@ -215,6 +215,7 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule INSPECTION_OF_REMOTE_STORAGE = mayUseOnly(
             "remote.inspect",
+            ROOT + "remote.backup",
             ROOT + "concurrent",
             ROOT + "log.config",
             ROOT + "log.state",
@@ -226,6 +227,28 @@ final class BrokerArchitectureTest {
             WIRE,
             MESSAGES,
             PROTOBUF);
+
+    @ArchTest
+    static final ArchRule BACKUPS = mayUseOnly(
+            "remote.backup", ROOT + "concurrent", ROOT + "remote.format", ROOT + "remote.store", METADATA, LOGGER);
+
+    @ArchTest
+    static final ArchRule RESTORES = mayUseOnly(
+            "remote.restore",
+            ROOT + "concurrent",
+            ROOT + "coordinator",
+            ROOT + "log.config",
+            ROOT + "queue",
+            ROOT + "remote.format",
+            ROOT + "remote.store",
+            ROOT + "service",
+            "io.lograft.access",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
 
     @ArchTest
     static final ArchRule INVARIANTS = mayUseOnly("invariant");
@@ -481,7 +504,7 @@ final class BrokerArchitectureTest {
 
     @ArchTest
     static final ArchRule THE_STORE_OF_QUEUES =
-            mayUseOnly("queue.store", ROOT + "coordinator", WIRE, MESSAGES, PROTOBUF);
+            mayUseOnly("queue.store", ROOT + "coordinator", ROOT + "queue", WIRE, MESSAGES, PROTOBUF);
 
     @ArchTest
     static final ArchRule QUEUE_RUNTIME = mayUseOnly(

@@ -266,6 +266,21 @@ final class FrontArchitectureTest {
             LOGGER);
 
     @ArchTest
+    static final ArchRule RESTORE_SERVICE = mayUseOnly(
+            "api.restore",
+            ROOT + "access",
+            ROOT + "remote.restore",
+            ROOT + "service",
+            ROOT + "transport",
+            "io.lograft.access",
+            METADATA,
+            WIRE,
+            MESSAGES,
+            GRPC,
+            PROTOBUF,
+            LOGGER);
+
+    @ArchTest
     static final ArchRule KAFKA_AS_A_SOURCE = kafkaMayUseOnly(
             "kafka.source",
             ROOT + "kafka.security",

@@ -70,6 +70,12 @@ final class BackupCommands {
                         "Apply it: LATER CHANGES OF THE METADATA ARE LOST. Default: only show how recent the metadata is.")
         private boolean isMeant;
 
+        @Option(
+                names = "--without-remote-storage",
+                description =
+                        "Do not read remote storage, which is gone for good. IF IT COMES BACK, LATER UPLOADS ARE DELETED.")
+        private boolean ignoresRemoteStorage;
+
         @Spec
         private CommandSpec spec;
 
@@ -79,7 +85,8 @@ final class BackupCommands {
         public final Integer call() throws IOException {
             CliContext context = CliContext.of(spec);
             QuorumFounder.Founded founded = QuorumFounder.found(
-                    new QuorumFounder.Request(backup(), Optional.ofNullable(configFile), sets, !isMeant),
+                    new QuorumFounder.Request(
+                            backup(), Optional.ofNullable(configFile), sets, !isMeant, ignoresRemoteStorage),
                     context.environment());
             context.print(Result.of(
                     Json.object(
@@ -101,12 +108,22 @@ final class BackupCommands {
                                             "passwordUsers", access.passwordUsers(),
                                             "blockedUsers", access.blockedUsers(),
                                             "aclCount", access.aclCount()))
+                                    .orElse(null),
+                            "remoteStorage",
+                            founded.uploads()
+                                    .map(uploads -> Json.object(
+                                            "changedPartitions", uploads.partitionCount(), "notes", uploads.notes()))
                                     .orElse(null)),
                     out -> {
                         out.println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index()
                                 + ", of "
                                 + founded.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
                                 + Amount.of(founded.topicCount(), "topic"));
+                        founded.uploads().ifPresent(uploads -> {
+                            out.println("brought up to date from remote storage: "
+                                    + Amount.of(uploads.partitionCount(), "partition"));
+                            uploads.notes().forEach(note -> out.println("note: " + note));
+                        });
                         founded.access().ifPresent(access -> warning(access).forEach(out::println));
                         if (isMeant) {
                             nextSteps(founded).forEach(out::println);

@@ -22,13 +22,14 @@ import picocli.CommandLine.Command;
 /** {@code cluster …}: the cluster as a whole. */
 @Command(
         name = "cluster",
-        description = "Describe the cluster, its health, events and load, and even out that load.",
+        description = "Describe the cluster, its health, events and load, even out that load, and restore it.",
         subcommands = {
             ClusterCommand.Describe.class,
             ClusterCommand.Health.class,
             EventsCommand.class,
             TopCommand.class,
-            RebalanceCommand.class
+            RebalanceCommand.class,
+            RestoreCommands.RestoreCluster.class
         })
 final class ClusterCommand extends NounCommand {
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code topic …}. */
 @Command(
         name = "topic",
-        description = "Create, list, describe, change and delete topics, and delete their oldest records.",
+        description = "Create, list, describe, change, delete and restore topics, and delete their oldest records.",
         subcommands = {
             TopicCommand.Create.class,
             TopicCommand.ListTopics.class,
@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             TopicCommand.Alter.class,
             TopicCommand.AddPartitions.class,
             TopicCommand.Delete.class,
+            RestoreCommands.RestoreTopic.class,
             TopicCommand.DeleteRecords.class,
             ElectLeaderCommand.class
         })

@@ -29,8 +29,8 @@ class BackupCommandsTest {
     @Test
     void aRestoreNamesItsUsersAndHasAccessRepairedBeforeTheResume() {
         QuorumFounder.RestoredAccess access = new QuorumFounder.RestoredAccess(List.of("alice", "bob"), List.of(), 3);
-        QuorumFounder.Founded founded =
-                new QuorumFounder.Founded("id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, 2, Optional.of(access));
+        QuorumFounder.Founded founded = new QuorumFounder.Founded(
+                "id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, 2, Optional.of(access), Optional.empty());
 
         assertThat(String.join("\n", BackupCommands.warning(access)))
                 .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");

@@ -221,6 +221,8 @@ class EveryCommandTest {
                         "storage verify größe",
                         "4 intact objects with 8000 bytes of records in 2 partitions\n"
                                 + "note: topic größe has 6 leftover keys with 100 bytes"),
+                new Row(Cluster.TOPICS, "topic restore --help", "Usage: lograft topic restore"),
+                new Row(Cluster.TOPICS, "cluster restore --help", "Usage: lograft cluster restore"),
                 new Row(Cluster.TOPICS, "log dump --help", "Usage: lograft log dump"),
                 new Row(Cluster.TOPICS, "kafka import DIR/keins", "no such file: DIR/keins", 1));
     }

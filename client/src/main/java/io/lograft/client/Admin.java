@@ -89,6 +89,11 @@ public final class Admin {
         return new MirrorAdmin(calls);
     }
 
+    /** Brings deleted topics and lost clusters back from remote storage. */
+    public RestoreAdmin restores() {
+        return new RestoreAdmin(calls);
+    }
+
     /** Events, load, settings of brokers, upgrade and backup. */
     public Operations operations() {
         return new Operations(calls);

@@ -47,7 +47,11 @@ final class StorageReplies {
                 broker.getUrl(),
                 when(broker.hasLastFailure(), incident(broker.getLastFailure())),
                 when(broker.hasFailingSinceMs(), Instant.ofEpochMilli(broker.getFailingSinceMs())),
-                Duration.ofMillis(broker.getBehindMs()));
+                Duration.ofMillis(broker.getBehindMs()),
+                new StorageStatus.BackupTimes(
+                        when(broker.getMetadataSavedMs() > 0, Instant.ofEpochMilli(broker.getMetadataSavedMs())),
+                        when(broker.getOffsetsSavedMs() > 0, Instant.ofEpochMilli(broker.getOffsetsSavedMs())),
+                        Duration.ofMillis(broker.getBackupBehindMs())));
     }
 
     private static StorageStatus.Topic topic(List<StoredPartition> partitions) {

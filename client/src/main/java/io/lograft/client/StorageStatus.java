@@ -39,9 +39,34 @@ public record StorageStatus(
      * @param url empty if the broker has no {@code remote.storage.url}
      * @param failingSince empty unless its writes or reads keep failing now
      * @param behind how far the uploads of its slowest partition are behind
+     * @param backups those that this broker is in charge of
      */
     public record Broker(
-            int id, String url, Optional<Incident> lastFailure, Optional<Instant> failingSince, Duration behind) {}
+            int id,
+            String url,
+            Optional<Incident> lastFailure,
+            Optional<Instant> failingSince,
+            Duration behind,
+            BackupTimes backups) {}
+
+    /**
+     * When the newest backups were written. A backup follows each change, so an old one is current unless it is behind.
+     *
+     * @param behind the longest time for which the backup of a change has been tried
+     */
+    public record BackupTimes(Optional<Instant> metadataSaved, Optional<Instant> offsetsSaved, Duration behind) {}
+
+    /** Of all brokers together. */
+    public BackupTimes backups() {
+        List<BackupTimes> all = brokers.stream().map(Broker::backups).toList();
+        return new BackupTimes(
+                all.stream().flatMap(one -> one.metadataSaved().stream()).max(Comparator.naturalOrder()),
+                all.stream().flatMap(one -> one.offsetsSaved().stream()).max(Comparator.naturalOrder()),
+                all.stream()
+                        .map(BackupTimes::behind)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Duration.ZERO));
+    }
 
     /**
      * A topic that uses remote storage.

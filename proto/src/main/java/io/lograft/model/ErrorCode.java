@@ -89,7 +89,8 @@ public enum ErrorCode {
 
     LEASE_LOST(150, Action.GIVE_UP),
 
-    REMOTE_STORAGE_UNAVAILABLE(160, Action.RETRY);
+    REMOTE_STORAGE_UNAVAILABLE(160, Action.RETRY),
+    RESTORE_FAILED(161, Action.GIVE_UP);
 
     /** How the receiver of a code reacts. */
     public enum Action {

@@ -126,7 +126,7 @@ public final class GrpcErrors {
                     INVALID_GROUP_ID -> Code.INVALID_ARGUMENT;
             case UNKNOWN_MIRROR -> Code.NOT_FOUND;
             case MIRROR_ALREADY_EXISTS -> Code.ALREADY_EXISTS;
-            case TOPIC_READ_ONLY, MIRROR_SOURCE_FAILED -> Code.FAILED_PRECONDITION;
+            case TOPIC_READ_ONLY, MIRROR_SOURCE_FAILED, RESTORE_FAILED -> Code.FAILED_PRECONDITION;
             case UNSUPPORTED_VERSION -> Code.UNIMPLEMENTED;
             case BUSY, DISK_FULL -> Code.RESOURCE_EXHAUSTED;
             case REQUEST_TIMED_OUT -> Code.DEADLINE_EXCEEDED;

@@ -199,8 +199,9 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("queue", LOOPS, member.clocks()));
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
+        NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads);
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
-                .service(sharedServices.state(), sharedServices.replicas(), fatal);
+                .service(sharedServices.state(), sharedServices.replicas(), restores.startBackups(metrics), fatal);
         mirrors = NodeMirrors.of(serviceParts, sharedServices, fatal);
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
@@ -228,6 +229,7 @@ public final class BrokerNode implements AutoCloseable {
                                 insight.service(),
                                 mirrors.service(),
                                 storageService,
+                                restores.service(),
                                 insight.diagnostics(),
                                 insight.historyService(),
                                 security.service(session::submit))),

@@ -82,6 +82,7 @@ public final class ReplicaFeed implements ImageListener {
                 yield true;
             }
             case MetadataRecord.DeletedTopicRecord deleted -> true;
+            case MetadataRecord.OriginRecord origin -> true;
             case MetadataRecord.RemoveDeletedTopicRecord removed -> true;
             case MetadataRecord.ClusterRecord cluster -> true;
             case MetadataRecord.ProducerIdsRecord ids -> true;

@@ -26,6 +26,7 @@ final class ConsoleApi {
         changes.put("configure-topic", visit -> new TopicActions(visit).configure());
         changes.put("grow-topic", visit -> new TopicActions(visit).grow());
         changes.put("delete-topic", visit -> new TopicActions(visit).delete());
+        changes.put("restore-topic", visit -> new TopicActions(visit).restore());
         changes.put("produce", visit -> new TopicActions(visit).produce());
 
         GroupSamples samples = new GroupSamples();

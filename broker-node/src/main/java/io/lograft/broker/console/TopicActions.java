@@ -7,6 +7,7 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
+import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -52,6 +53,12 @@ record TopicActions(Visit visit) {
 
     Map<String, Object> delete() {
         visit.admin().deleteTopic(visit.query().required("topic"));
+        return Json.object();
+    }
+
+    Map<String, Object> restore() {
+        Query query = visit.query();
+        visit.admin().restores().restoreTopic(query.required("topic"), TopicId.parse(query.required("id")));
         return Json.object();
     }
 

@@ -14,6 +14,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TransactionDescription;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -28,6 +29,8 @@ import java.util.function.ToDoubleFunction;
 final class TopicPages {
     /** Each costs questions to its leader, and they mostly have one cause. */
     private static final int EXPLAINED_MAX = 10;
+
+    private static final int DELETED_MAX = 20;
 
     private final Visit visit;
     private final Admin admin;
@@ -73,7 +76,26 @@ final class TopicPages {
                         "load", json(listed.load())));
         page.put("silentBrokers", load.silentBrokers());
         page.put("denial", visit.denial());
+        page.put("deleted", caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of());
+        page.put("restoreDenial", visit.denial(Operation.ALTER, Resource.CLUSTER));
         return page;
+    }
+
+    /** The topics that can be restored, the last deletion first. One without a date was deleted a moment ago. */
+    private List<Map<String, Object>> deleted() {
+        return image.remote().deletedTopics().values().stream()
+                .filter(deleted ->
+                        !deleted.isPurging() && query.admits(deleted.topic().name()))
+                .sorted(Comparator.comparingLong((DeletedTopicRecord deleted) ->
+                                deleted.deletedMs() == 0 ? Long.MAX_VALUE : deleted.deletedMs())
+                        .reversed())
+                .limit(DELETED_MAX)
+                .map(deleted -> Json.object(
+                        "name", deleted.topic().name(),
+                        "id", deleted.topic().id().toString(),
+                        "partitionCount", deleted.partitionCount(),
+                        "deletedMs", deleted.deletedMs() == 0 ? null : deleted.deletedMs()))
+                .toList();
     }
 
     /** The state of the topic's worst partition. */

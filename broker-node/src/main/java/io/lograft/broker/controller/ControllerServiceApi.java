@@ -221,6 +221,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AlterIsr alter -> true;
             case MetadataCommand.CommitRemoteLog commit -> true;
             case MetadataCommand.AdvanceDeletedTopic advance -> true;
+            case MetadataCommand.RestoreFromStorage restore -> true;
             case MetadataCommand.ReportDirectories report -> true;
             case MetadataCommand.AssignDirectories assign -> true;
             case MetadataCommand.AllocateProducerIds allocate -> true;

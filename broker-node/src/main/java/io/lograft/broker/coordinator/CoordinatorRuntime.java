@@ -41,6 +41,9 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
         T create(int partition, ShardInbox<R> inbox);
     }
 
+    /** What the core of one partition holds, and the leader epoch in which it does. */
+    public record Snapshot<T>(int partition, int leaderEpoch, Collection<T> entries) {}
+
     /** A shard with the loop that it runs on and the replica that holds its state. */
     private record Hosted<S>(S shard, EventLoop loop, PartitionRuntime partition) {}
 
@@ -109,6 +112,7 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
                 case MetadataRecord.AccessRecord access -> true;
                 case MetadataRecord.RemoveAccessRecord removed -> true;
                 case MetadataRecord.RemoveTopicRecord removed -> true;
+                case MetadataRecord.DeletedTopicRecord deleted -> deleted.isPurging();
                 case MetadataRecord.PartitionRecord partition ->
                     partitionCount(before, partition) != partitionCount(now, partition);
                 default -> false;
@@ -200,6 +204,17 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
                 parts.add(part.completeOnTimeout(List.of(), withinMs, TimeUnit.MILLISECONDS));
             }
         }
+        return joined(parts);
+    }
+
+    /** For backups: asks each core that is active here, and leaves out those that are loading. */
+    public <T> CompletableFuture<List<Snapshot<T>>> snapshots(Function<C, Collection<T>> question) {
+        List<CompletableFuture<Collection<Snapshot<T>>>> parts = new ArrayList<>();
+        shards.forEach((id, hosted) -> {
+            Function<C, Collection<Snapshot<T>>> snapshot = core ->
+                    List.of(new Snapshot<>(id.partition(), hosted.shard().epoch(), question.apply(core)));
+            parts.add(CompletableFuture.supplyAsync(() -> hosted.shard().sample(snapshot), hosted.loop()));
+        });
         return joined(parts);
     }
 

@@ -244,6 +244,11 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
         return state == State.ACTIVE ? question.apply(core) : List.of();
     }
 
+    /** The leader epoch in which the core was loaded. */
+    int epoch() {
+        return epoch;
+    }
+
     private void whenLoaded(Runnable work, Consumer<A> reply) {
         if (whenLoaded.size() < REQUESTS_MAX) {
             whenLoaded.add(work);

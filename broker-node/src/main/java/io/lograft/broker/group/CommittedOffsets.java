@@ -2,7 +2,6 @@ package io.lograft.broker.group;
 
 import io.lograft.broker.group.GroupRecord.Offset;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -79,11 +78,30 @@ final class CommittedOffsets {
         return records;
     }
 
-    /** The records that remove the offsets of such topics, of all groups. */
-    List<GroupRecord> removalOfTopics(Predicate<TopicId> isGone) {
+    /** The records that remove the offsets of deleted topics that cannot be restored, of all groups. */
+    List<GroupRecord> removalOfDeleted(TopicCatalog topics) {
         List<GroupRecord> records = new ArrayList<>();
         for (String groupId : groups()) {
-            records.addAll(removal(groupId, (partition, kept) -> isGone.test(partition.topic())));
+            records.addAll(removalOf(
+                    groupId,
+                    partition -> !topics.exists(partition.topic())
+                            && topics.restorableEnd(partition).isEmpty()));
+        }
+        return records;
+    }
+
+    /** The records that lower the offsets of deleted topics to where a restore continues, so no new record is skipped. */
+    List<GroupRecord> loweringOfDeleted(TopicCatalog topics) {
+        List<GroupRecord> records = new ArrayList<>();
+        for (String groupId : groups()) {
+            kept(groupId).forEach((partition, kept) -> {
+                CommittedOffset was = kept.committed();
+                long end = topics.restorableEnd(partition).orElse(Long.MAX_VALUE);
+                if (was.offset() > end) {
+                    var lowered = new CommittedOffset(end, -1, was.metadata(), was.committedAtMs(), was.retentionMs());
+                    records.add(new Offset(groupId, partition, Optional.of(lowered)));
+                }
+            });
         }
         return records;
     }

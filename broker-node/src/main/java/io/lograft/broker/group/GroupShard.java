@@ -109,6 +109,7 @@ public final class GroupShard {
             groups.get(groupId).loaded(turn);
             migration.downgradeIfDue(groupId, turn);
         }
+        turn.append(offsets.loweringOfDeleted(topics));
         expiry.start(now);
         markers.start(now.nowMs());
     }
@@ -159,7 +160,7 @@ public final class GroupShard {
                         requestId,
                         ifUpgraded(() -> CommitHandler.commit(commit, groups.get(commit.groupId()), markers, turn)));
             case GroupRequest.EndTransaction marker -> turn.reply(requestId, ifUpgraded(() -> end(marker, turn)));
-            case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(offsets.of(fetch.groupId())));
+            case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(shownOffsets(fetch.groupId())));
             case GroupRequest.FetchStableOffsets fetch -> turn.reply(requestId, stableOffsets(fetch));
             case DeleteOffsets deletion -> turn.reply(requestId, deleteOffsets(deletion, turn));
             case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
@@ -221,9 +222,16 @@ public final class GroupShard {
         return GroupReply.Done.INSTANCE;
     }
 
+    /** Without the offsets that are kept only for the restore of a deleted topic. */
+    private SortedMap<PartitionId, CommittedOffset> shownOffsets(String groupId) {
+        SortedMap<PartitionId, CommittedOffset> shown = offsets.of(groupId);
+        shown.keySet().removeIf(partition -> topics.restorableEnd(partition).isPresent());
+        return shown;
+    }
+
     private GroupReply stableOffsets(GroupRequest.FetchStableOffsets fetch) {
         return new GroupReply.Offsets(
-                offsets.of(fetch.groupId()),
+                shownOffsets(fetch.groupId()),
                 pending.partitions(fetch.groupId()).stream()
                         .filter(partition -> HeldRequests.concerns(fetch, partition))
                         .collect(Collectors.toSet()));
@@ -360,7 +368,8 @@ public final class GroupShard {
         for (Group group : List.copyOf(groups.values())) {
             group.topicsChanged(turn);
         }
-        turn.append(offsets.removalOfTopics(id -> !now.exists(id)));
+        turn.append(offsets.removalOfDeleted(now));
+        turn.append(offsets.loweringOfDeleted(now));
         turn.append(pending.all()
                 .filter(entry -> !now.exists(entry.partition().topic()))
                 .map(PendingOffsets.Entry::removal)
@@ -418,7 +427,7 @@ public final class GroupShard {
                 .map(group -> new GroupStanding(
                         group.groupId(),
                         group.members().size(),
-                        CommittedOffset.positions(offsets.of(group.groupId()))))
+                        CommittedOffset.positions(shownOffsets(group.groupId()))))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The topics of the cluster, as the metadata have them now. Immutable. */
 public interface TopicCatalog {
@@ -27,6 +28,11 @@ public interface TopicCatalog {
 
     /** False where the topic does not exist, or has no partition of this number. */
     boolean exists(PartitionId partition);
+
+    /** Where the partition of a deleted topic will end if it is restored; empty for any other partition. */
+    default OptionalLong restorableEnd(PartitionId partition) {
+        return OptionalLong.empty();
+    }
 
     /** A topic. */
     record Topic(TopicId id, String name, int partitionCount) {}

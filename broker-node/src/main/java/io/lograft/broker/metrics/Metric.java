@@ -364,6 +364,11 @@ public enum Metric {
             Type.GAUGE,
             "lograft_remote_upload_lag_seconds",
             "The longest time for which an upload of a partition that this broker leads has been overdue."),
+    REMOTE_BACKUP_LAG(
+            Section.REMOTE,
+            Type.GAUGE,
+            "lograft_remote_backup_lag_seconds",
+            "The longest time for which this broker has tried to back up a change of the metadata or of offsets."),
     REMOTE_REQUESTS(
             Section.REMOTE,
             Type.COUNTER,

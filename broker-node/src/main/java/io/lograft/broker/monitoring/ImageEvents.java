@@ -69,6 +69,15 @@ final class ImageEvents {
             case MetadataRecord.ProducerIdsRecord ids -> {}
             case MetadataRecord.RemoteLogRecord log -> {}
             case MetadataRecord.DeletedTopicRecord deleted -> {}
+            case MetadataRecord.OriginRecord origin -> {
+                if (!before.remote().origin().equals(now.remote().origin())) {
+                    String state = origin.isComplete() ? " is complete" : " has begun";
+                    add(
+                            "cluster",
+                            "the restore from cluster " + origin.source() + state
+                                    + (origin.takenOver().isEmpty() ? "" : ", and its objects are taken over"));
+                }
+            }
             case MetadataRecord.RemoveDeletedTopicRecord removed -> {}
             case MetadataRecord.AccessRecord access -> addAccess("added: ", access.entry());
             case MetadataRecord.RemoveAccessRecord access -> addAccess("removed: ", access.entry());

@@ -3,6 +3,7 @@ package io.lograft.broker.queue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** What a page of a queue's stored state says, for tools that show it. */
 public record StoredPage(List<StoredRecord> records, List<StoredKey> keysBehind) {
@@ -12,6 +13,15 @@ public record StoredPage(List<StoredRecord> records, List<StoredKey> keysBehind)
 
     /** {@code isCut} is true if retention may have deleted some of its records. */
     public record StoredKey(long fromOffset, long keyHash, long count, boolean isCut) {}
+
+    /** No record of this page is unfinished below this offset. */
+    public long firstOffset() {
+        return LongStream.concat(
+                        records.stream().mapToLong(StoredRecord::offset),
+                        keysBehind.stream().mapToLong(StoredKey::fromOffset))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
 
     /** Throws as {@link QueueHead#decode} does. */
     public static StoredPage decode(long number, ByteBuffer bytes) {

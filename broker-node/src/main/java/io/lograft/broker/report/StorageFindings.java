@@ -39,6 +39,10 @@ public final class StorageFindings {
                 .max(Comparator.naturalOrder())
                 .ifPresent(longest -> troubles.add("the uploads of " + names(behind) + " are "
                         + Amount.ofSeconds(longest.toSeconds()) + " behind"));
+        if (isBehind(status.backups().behind())) {
+            troubles.add("the backups of metadata or offsets are "
+                    + Amount.ofSeconds(status.backups().behind().toSeconds()) + " behind");
+        }
         return troubles;
     }
 

@@ -20,6 +20,11 @@ public final class StorageJson {
                 "troubles", StorageFindings.troubles(status, now),
                 "brokers", status.brokers().stream().map(StorageJson::broker).toList(),
                 "silentBrokers", status.silentBrokers(),
+                "backups",
+                        Json.object(
+                                "metadataSavedMs", timeMs(status.backups().metadataSaved()),
+                                "offsetsSavedMs", timeMs(status.backups().offsetsSaved()),
+                                "behindMs", status.backups().behind().toMillis()),
                 "topics", status.topics().stream().map(topic).toList(),
                 "deletedTopics",
                         status.deletedTopics().stream()

@@ -7,6 +7,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class CommittedOffsetsTest {
@@ -79,11 +80,51 @@ class CommittedOffsetsTest {
                 .isEmpty();
         assertThat(offsets.removal("a", (partition, kept) -> kept.isOlderThan(100, 0)))
                 .isEqualTo(List.of(removed("a", ORDERS, 0)));
-        assertThat(offsets.removalOfTopics(RETURNS::equals))
+        assertThat(offsets.removalOfDeleted(new WithoutReturns(OptionalLong.empty())))
                 .isEqualTo(List.of(removed("a", RETURNS, 1), removed("b", RETURNS, 0)));
         assertThat(offsets.removal("c")).isEmpty();
         assertThat(offsets.groups())
                 .as("nothing is removed before the records are replayed")
                 .hasSize(2);
+    }
+
+    @Test
+    void theOffsetsOfARestorableTopicAreKeptUpToItsUploadedEnd() {
+        offsets.replay(committed("a", ORDERS, 0, 9, 100), Long.MIN_VALUE);
+        offsets.replay(committed("a", RETURNS, 0, 5, 100), Long.MIN_VALUE);
+        offsets.replay(committed("b", RETURNS, 0, 9, 100), Long.MIN_VALUE);
+        TopicCatalog topics = new WithoutReturns(OptionalLong.of(5));
+
+        assertThat(offsets.removalOfDeleted(topics)).isEmpty();
+        assertThat(offsets.loweringOfDeleted(topics))
+                .containsExactly(new Offset(
+                        "b", new PartitionId(RETURNS, 0), Optional.of(new CommittedOffset(5, -1, "text", 100))));
+    }
+
+    private record WithoutReturns(OptionalLong uploadedEnd) implements TopicCatalog {
+        @Override
+        public List<String> names() {
+            return List.of();
+        }
+
+        @Override
+        public Optional<Topic> find(String name) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean exists(TopicId id) {
+            return !id.equals(RETURNS);
+        }
+
+        @Override
+        public boolean exists(PartitionId partition) {
+            return exists(partition.topic());
+        }
+
+        @Override
+        public OptionalLong restorableEnd(PartitionId partition) {
+            return exists(partition) ? OptionalLong.empty() : uploadedEnd;
+        }
     }
 }

@@ -299,11 +299,32 @@ public final class TieredBroker implements Clock {
         settle();
     }
 
-    /** An empty replica becomes the leader. */
-    public void loseDisk() {
+    /** Goes on with other metadata, as after a restore. If they have the partition, it gets a later leader epoch. */
+    public void continueWith(List<MetadataRecord> records) {
+        int epoch = leaderEpoch() + 1;
+        image = ClusterImage.empty().apply(image.index() + 1, records);
+        apply(image.partition(ORDERS).isPresent() ? List.of(ledIn(epoch)) : List.of());
+        settle();
+    }
+
+    /** Deletes the topic, and with it the replica. */
+    public void deleteTopic() {
+        assertThat(submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()))
+                        .isOk())
+                .isTrue();
+        dropDisk();
+    }
+
+    /** The replica's files are gone. */
+    public void dropDisk() {
         await(BareHost.beginStop(host, ORDERS));
         registry.find(ORDERS).ifPresent(registry::remove);
         openDisk();
+    }
+
+    /** An empty replica becomes the leader. */
+    public void loseDisk() {
+        dropDisk();
         reelect();
     }
 
@@ -362,6 +383,10 @@ public final class TieredBroker implements Clock {
 
     public LeaderOffsets offsets() {
         return offsets;
+    }
+
+    public EventLoop loop() {
+        return loop;
     }
 
     public RemoteLogs uploads() {

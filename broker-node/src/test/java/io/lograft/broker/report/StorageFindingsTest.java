@@ -20,7 +20,8 @@ final class StorageFindingsTest {
                 url,
                 FAILURE,
                 isFailing ? Optional.of(NOW.minusSeconds(30L * id)) : Optional.empty(),
-                Duration.ofMinutes(behindMinutes));
+                Duration.ofMinutes(behindMinutes),
+                new StorageStatus.BackupTimes(Optional.empty(), Optional.empty(), Duration.ZERO));
     }
 
     private static StorageStatus status(boolean isUsed, StorageStatus.Broker... brokers) {
@@ -31,6 +32,15 @@ final class StorageFindingsTest {
     void aPastFailureAShortWaitAndAnUnneededStoreAreNoTrouble() {
         assertThat(StorageFindings.troubles(status(false, broker(1, "s3://b", false, 4), broker(2, "", false, 0)), NOW))
                 .isEmpty();
+    }
+
+    @Test
+    void backupsThatCannotBeWrittenAreATrouble() {
+        var backups = new StorageStatus.BackupTimes(Optional.empty(), Optional.empty(), Duration.ofMinutes(7));
+        var broker = new StorageStatus.Broker(1, "s3://b", FAILURE, Optional.empty(), Duration.ZERO, backups);
+
+        assertThat(StorageFindings.troubles(status(true, broker), NOW))
+                .containsExactly("the backups of metadata or offsets are 7 min behind");
     }
 
     @Test

@@ -10,6 +10,12 @@ import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.ConfigLoader;
 import io.lograft.broker.app.disk.DirectoryLayout;
+import io.lograft.broker.app.remote.ObjectStores;
+import io.lograft.broker.remote.restore.BucketReader;
+import io.lograft.broker.remote.restore.PointerRecovery;
+import io.lograft.broker.remote.restore.RestoreException;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.local.ReadyProbe;
 import io.lograft.metadata.control.Restoration;
@@ -28,24 +34,34 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
  * Founds a new metadata quorum in the directory of a stopped broker, for {@code metadata restore} and {@code recover}.
  */
 public final class QuorumFounder {
+    private static final int READ_THREADS = 8;
+
     /**
      * The arguments of the command.
      *
      * @param backup empty: start from the broker's own metadata directory
      * @param sets {@code KEY=VALUE}, as the broker is started with
      */
-    public record Request(Optional<Path> backup, Optional<Path> configFile, List<String> sets, boolean isDryRun) {}
+    public record Request(
+            Optional<Path> backup,
+            Optional<Path> configFile,
+            List<String> sets,
+            boolean isDryRun,
+            boolean ignoresRemoteStorage) {}
 
     /**
      * The metadata that were taken, and the broker that is the only voter now.
      *
      * @param access empty for an open cluster without users and ACLs
+     * @param uploads empty if remote storage was not read
      */
     public record Founded(
             String clusterId,
@@ -53,7 +69,11 @@ public final class QuorumFounder {
             Instant time,
             int topicCount,
             int brokerId,
-            Optional<RestoredAccess> access) {}
+            Optional<RestoredAccess> access,
+            Optional<LaterUploads> uploads) {}
+
+    /** How many partitions have changed in remote storage since the metadata were saved, and sentences about that. */
+    public record LaterUploads(int partitionCount, List<String> notes) {}
 
     /** The users and ACLs that the metadata hold. */
     public record RestoredAccess(List<String> passwordUsers, List<String> blockedUsers, long aclCount) {}
@@ -72,22 +92,14 @@ public final class QuorumFounder {
                 : QuorumRestore.salvage(quorum);
         ClusterImage image = source.image();
         if (!request.isDryRun()) {
-            // A broker that ran on would vouch for its replicas, and lead with them however few records they have.
-            for (BrokerImage broker : image.brokers().values()) {
-                if (ReadyProbe.isTaken(new InetSocketAddress(
-                        AddressText.bare(broker.address().host()),
-                        broker.address().port()))) {
-                    throw stillRuns(broker.id());
-                }
-            }
-            long wallMs = System.currentTimeMillis();
-            if (wallMs < source.timeMs()) {
-                throw new CliFailure(
-                        "UNSAFE_CHANGE",
-                        "this machine's clock is behind the time of the metadata, "
-                                + Instant.ofEpochMilli(source.timeMs()) + "; set it");
-            }
-            QuorumRestore.found(quorum, Restoration.of(image, wallMs));
+            checkSafe(source);
+        }
+        Optional<PointerRecovery> recovery =
+                request.ignoresRemoteStorage() ? Optional.empty() : recoverPointers(config, image);
+        if (!request.isDryRun()) {
+            QuorumRestore.found(
+                    quorum,
+                    Restoration.of(recovery.map(PointerRecovery::image).orElse(image), System.currentTimeMillis()));
         }
         return new Founded(
                 image.clusterId(),
@@ -95,7 +107,41 @@ public final class QuorumFounder {
                 Instant.ofEpochMilli(source.timeMs()),
                 image.topicCount(),
                 config.brokerId().value(),
-                accessIn(image.access().values(), config.security().mode()));
+                accessIn(image.access().values(), config.security().mode()),
+                recovery.map(found -> new LaterUploads(found.movedCount(), found.notes())));
+    }
+
+    private static void checkSafe(MetadataBackup source) {
+        // A broker that ran on would vouch for its replicas, and lead with them however few records they have.
+        for (BrokerImage broker : source.image().brokers().values()) {
+            if (ReadyProbe.isTaken(new InetSocketAddress(
+                    AddressText.bare(broker.address().host()), broker.address().port()))) {
+                throw stillRuns(broker.id());
+            }
+        }
+        if (System.currentTimeMillis() < source.timeMs()) {
+            throw new CliFailure(
+                    "UNSAFE_CHANGE",
+                    "this machine's clock is behind the time of the metadata, " + Instant.ofEpochMilli(source.timeMs())
+                            + "; set it");
+        }
+    }
+
+    /** Also for metadata without tiered topics, as a topic may have become one since. */
+    private static Optional<PointerRecovery> recoverPointers(BrokerConfig config, ClusterImage image) {
+        if (config.remote().url().isEmpty() && !PointerRecovery.isNeeded(image)) {
+            return Optional.empty();
+        }
+        try (ObjectStore store = ObjectStores.open(config.brokerId(), config.remote());
+                ExecutorService threads = Executors.newFixedThreadPool(READ_THREADS)) {
+            var calls = new ThreadedStoreCalls(store, Runnable::run, new ThreadedStoreCalls.Counts());
+            return Optional.of(PointerRecovery.of(image, new BucketReader(calls, threads)));
+        } catch (RestoreException failed) {
+            throw new CliFailure(
+                    failed.code().name(),
+                    "cannot find the uploads since these metadata: " + failed.getMessage()
+                            + ". If remote storage is gone for good, add --without-remote-storage");
+        }
     }
 
     /** A secure cluster without entries is reported too: a user with a certificate may have been blocked since. */

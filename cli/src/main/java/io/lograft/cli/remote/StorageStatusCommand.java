@@ -39,6 +39,7 @@ final class StorageStatusCommand extends ClusterVerb {
                                 status, hasPartitions ? StorageJson::topicWithPartitions : StorageJson::topic, now),
                         out -> {
                             out.print(tables.brokers());
+                            tables.backups().ifPresent(out::println);
                             out.println();
                             if (status.topics().isEmpty()) {
                                 out.println(

@@ -28,6 +28,14 @@ record StorageTables(StorageStatus status, Instant now) {
         return table;
     }
 
+    /** Empty if there are none. */
+    Optional<String> backups() {
+        StorageStatus.BackupTimes times = status.backups();
+        return times.metadataSaved()
+                .map(saved -> "newest backups: metadata " + ago(saved) + ", offsets "
+                        + times.offsetsSaved().map(this::ago).orElse("none"));
+    }
+
     Table topics() {
         Table table = new Table(
                 "TOPIC",

@@ -115,6 +115,8 @@ abstract class RpcMatrix {
             DescribeStorage | describe cluster
             CheckStorage VerifyStorage | alter cluster
             ProbeStorage | brokers
+            RestoreTopic | alter cluster
+            RestoreCluster | alter cluster, alter-configs cluster
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
             Session Submit Barrier FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult AskAboutQueue | brokers

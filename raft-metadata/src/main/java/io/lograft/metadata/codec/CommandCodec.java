@@ -96,6 +96,8 @@ public final class CommandCodec {
             case MetadataCommand.CommitRemoteLog commit -> stored.setCommitRemoteLog(RemoteLogCodec.toProto(commit));
             case MetadataCommand.AdvanceDeletedTopic advance ->
                 stored.setAdvanceDeletedTopic(RemoteLogCodec.toProto(advance));
+            case MetadataCommand.RestoreFromStorage restore ->
+                stored.setRestoreFromStorage(RestoreCodec.toProto(restore.step()));
             case MetadataCommand.AlterIsr alter ->
                 stored.getAlterIsrBuilder()
                         .addAllProposals(alter.proposals().stream()
@@ -186,6 +188,8 @@ public final class CommandCodec {
             case ALTER_SETTINGS -> SettingsCodec.fromProto(stored.getAlterSettings());
             case COMMIT_REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getCommitRemoteLog());
             case ADVANCE_DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getAdvanceDeletedTopic());
+            case RESTORE_FROM_STORAGE ->
+                new MetadataCommand.RestoreFromStorage(RestoreCodec.fromProto(stored.getRestoreFromStorage()));
             case ALTER_ISR ->
                 new MetadataCommand.AlterIsr(stored.getAlterIsr().getProposalsList().stream()
                         .map(CommandCodec::proposal)

@@ -53,6 +53,7 @@ public final class RecordCodec {
             case MetadataRecord.MirroringRecord mirroring -> MirrorCodec.write(mirroring, stored);
             case MetadataRecord.RemoteLogRecord log -> stored.setRemoteLog(RemoteLogCodec.toProto(log));
             case MetadataRecord.DeletedTopicRecord deleted -> stored.setDeletedTopic(RemoteLogCodec.toProto(deleted));
+            case MetadataRecord.OriginRecord origin -> stored.setOrigin(RestoreCodec.toProto(origin));
             case MetadataRecord.RemoveDeletedTopicRecord removed ->
                 stored.getRemoveDeletedTopicBuilder()
                         .setTopicId(ProtoFields.bytes(removed.id()))
@@ -97,6 +98,7 @@ public final class RecordCodec {
                         stored.getRemoveTopic().getPartitionCount());
             case REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getRemoteLog());
             case DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getDeletedTopic());
+            case ORIGIN -> RestoreCodec.fromProto(stored.getOrigin());
             case REMOVE_DELETED_TOPIC ->
                 new MetadataRecord.RemoveDeletedTopicRecord(
                         topicId(stored.getRemoveDeletedTopic().getTopicId()),

@@ -57,6 +57,7 @@ final class RemoteLogCodec {
                 .setReplicationFactor(deleted.replicationFactor())
                 .setDeletedMs(deleted.deletedMs())
                 .setIsPurging(deleted.isPurging())
+                .setNextEpoch(deleted.nextEpoch())
                 .build();
     }
 
@@ -100,6 +101,7 @@ final class RemoteLogCodec {
                 stored.getPartitionCount(),
                 stored.getReplicationFactor(),
                 stored.getDeletedMs(),
-                stored.getIsPurging());
+                stored.getIsPurging(),
+                stored.getNextEpoch());
     }
 }

@@ -336,6 +336,14 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** Brings a deleted topic, or a part of a lost cluster, back from remote storage. */
+    record RestoreFromStorage(RestoreStep step) implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.KAFKA_PARITY;
+        }
+    }
+
     /** Reserves a block of producer ids for one broker. */
     record AllocateProducerIds(BrokerRef broker, int count) implements MetadataCommand {}
 

@@ -324,10 +324,27 @@ public sealed interface MetadataRecord {
      *
      * @param deletedMs when a broker first saw the deletion; 0 before that
      * @param isPurging objects may be gone, so the topic can no longer be restored
+     * @param nextEpoch at which its partitions continue if it is restored; above all epochs that they have had
      */
     record DeletedTopicRecord(
-            TopicRecord topic, int partitionCount, int replicationFactor, long deletedMs, boolean isPurging)
+            TopicRecord topic,
+            int partitionCount,
+            int replicationFactor,
+            long deletedMs,
+            boolean isPurging,
+            int nextEpoch)
             implements MetadataRecord {
+        /** For metadata that may be out of date: the topic may have been restored since, so its delay begins again. */
+        public DeletedTopicRecord undated(int epochMin) {
+            return new DeletedTopicRecord(
+                    topic,
+                    partitionCount,
+                    replicationFactor,
+                    isPurging ? deletedMs : 0,
+                    isPurging,
+                    Math.max(nextEpoch, epochMin));
+        }
+
         @Override
         public String key() {
             return deletedTopicKey(topic.id());
@@ -352,6 +369,25 @@ public sealed interface MetadataRecord {
                 keys.add(remoteLogKey(new PartitionId(id, partition)));
             }
             return keys;
+        }
+    }
+
+    /**
+     * The cluster from whose backup this one was restored.
+     *
+     * @param isComplete false while the restore runs, and after an interruption
+     * @param takenOver the ids of the clusters whose objects this one may delete
+     * @param takenOverMs when they were taken over; 0 if there are none
+     */
+    record OriginRecord(String source, boolean isComplete, List<String> takenOver, long takenOverMs)
+            implements MetadataRecord {
+        public OriginRecord {
+            takenOver = List.copyOf(takenOver);
+        }
+
+        @Override
+        public String key() {
+            return "remote/origin";
         }
     }
 

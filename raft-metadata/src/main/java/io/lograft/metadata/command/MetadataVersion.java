@@ -25,6 +25,7 @@ import java.util.Set;
  *       the topic {@code __transaction_state}, transactional batches and markers,
  *       the topic {@code __share_group_state}, the settings of queues,
  *       {@link MetadataCommand.CommitRemoteLog}, {@link MetadataCommand.AdvanceDeletedTopic},
+ *       {@link MetadataCommand.RestoreFromStorage},
  *       share groups and offsets pending in a transaction in the groups' log,
  *       whole subjects as the names of users of an operator's own CA,
  *       {@link MetadataCommand.AlterMirror} with its records, the topic setting {@code read.only}, and

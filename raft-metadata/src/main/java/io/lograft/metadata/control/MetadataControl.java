@@ -56,6 +56,7 @@ public final class MetadataControl {
             case MetadataCommand.AlterSettings alter -> RuntimeSettings.alter(image, alter);
             case MetadataCommand.CommitRemoteLog commit -> RemoteLogChange.commit(image, commit);
             case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogChange.advance(image, advance);
+            case MetadataCommand.RestoreFromStorage restore -> RestoreRules.decide(image, restore.step());
             case MetadataCommand.AlterIsr alter -> IsrChange.decide(image, alter);
             case MetadataCommand.AllocateProducerIds allocate -> allocate(image, allocate);
             case MetadataCommand.ElectPreferredLeaders elect -> PreferredLeaders.decide(image, elect);

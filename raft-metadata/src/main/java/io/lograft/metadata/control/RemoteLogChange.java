@@ -86,7 +86,12 @@ final class RemoteLogChange {
                         || !image.remote().logs(topic.id()).isEmpty();
         return mayHaveObjects
                 ? Optional.of(new DeletedTopicRecord(
-                        topic.toRecord(), topic.partitions().size(), topic.replicationFactor(), 0, false))
+                        topic.toRecord(),
+                        topic.partitions().size(),
+                        topic.replicationFactor(),
+                        0,
+                        false,
+                        RestoreRules.nextEpoch(topic)))
                 : Optional.empty();
     }
 
@@ -107,7 +112,12 @@ final class RemoteLogChange {
 
     private static DeletedTopicRecord with(DeletedTopicRecord marker, long deletedMs, boolean isPurging) {
         return new DeletedTopicRecord(
-                marker.topic(), marker.partitionCount(), marker.replicationFactor(), deletedMs, isPurging);
+                marker.topic(),
+                marker.partitionCount(),
+                marker.replicationFactor(),
+                deletedMs,
+                isPurging,
+                marker.nextEpoch());
     }
 
     /** Compaction sees only local records, so it would remove a tombstone and leave its key's value in the bucket. */

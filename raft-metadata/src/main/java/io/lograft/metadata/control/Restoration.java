@@ -36,10 +36,10 @@ public final class Restoration {
      * they are ahead of those of the lost quorum, and of any earlier restore, whichever backup that took.
      */
     public static ClusterImage of(ClusterImage old, long wallMs) {
-        int seconds = Math.toIntExact(wallMs / 1_000 - ORIGIN_SECONDS);
+        int seconds = epochAt(wallMs);
         long index = seconds * NUMBERS_PER_SECOND;
         List<MetadataRecord> records = new ArrayList<>();
-        records.add(new MetadataRecord.ProducerIdsRecord(Math.max(index, old.nextProducerId())));
+        records.add(new MetadataRecord.ProducerIdsRecord(nextProducerId(old, wallMs)));
         old.brokers()
                 .values()
                 .forEach(broker -> records.add(fenced(broker, index).toRecord()));
@@ -48,7 +48,18 @@ public final class Restoration {
                     .forEach(partition ->
                             records.add(leaderless(partition, seconds).toRecord(topic.id())));
         }
+        old.remote().deletedTopics().values().forEach(deleted -> records.add(deleted.undated(seconds)));
         return old.apply(index, records);
+    }
+
+    /** An epoch that no partition has reached by this time. */
+    public static int epochAt(long wallMs) {
+        return Math.toIntExact(wallMs / 1_000 - ORIGIN_SECONDS);
+    }
+
+    /** A producer id that the cluster of this image has not reached by this time. */
+    public static long nextProducerId(ClusterImage old, long wallMs) {
+        return Math.max(epochAt(wallMs) * NUMBERS_PER_SECOND, old.nextProducerId());
     }
 
     /**

@@ -225,7 +225,10 @@ final class TopicChange {
                         : TopicPlacement.place(image, added, replicationFactor, command.placementSeed())));
         for (int index = 0; index < added; index++) {
             PartitionId id = new PartitionId(topic.id(), present + index);
-            records.add(partitionRecord(id, placement.get(index)));
+            PartitionRecord created = partitionRecord(id, placement.get(index));
+            // After a restore of older metadata, remote storage may hold the records of a partition that they lack.
+            boolean hasUploads = image.remote().log(id).hasManifest();
+            records.add(hasUploads ? RestoreRules.continued(created, RestoreRules.nextEpoch(topic)) : created);
         }
         return new Decision(
                 records,

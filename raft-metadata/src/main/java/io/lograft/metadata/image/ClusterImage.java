@@ -98,6 +98,7 @@ public final class ClusterImage {
                 case ProducerIdsRecord changed -> producerIds = changed;
                 case MetadataRecord.RemoteLogRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.DeletedTopicRecord changed -> stored = stored.with(changed);
+                case MetadataRecord.OriginRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.RemoveDeletedTopicRecord removed -> stored = stored.without(removed);
                 case MetadataRecord.BrokerRecord changed -> batch.put(changed);
                 case MetadataRecord.RemoveBrokerRecord removed -> batch.remove(removed);
@@ -167,6 +168,15 @@ public final class ClusterImage {
         return brokers().values().stream()
                 .filter(broker -> !isControllerOnly(broker.id()))
                 .toList();
+    }
+
+    /** True for the live broker with the lowest id, which does the cluster's chores in remote storage. */
+    public boolean isFirstLive(BrokerId broker) {
+        return replicaBrokers().stream()
+                .filter(BrokerImage::isLive)
+                .findFirst()
+                .filter(first -> first.id().equals(broker))
+                .isPresent();
     }
 
     /** For whom something is set. */

@@ -2,6 +2,7 @@ package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoveDeletedTopicRecord;
 import io.lograft.model.PartitionId;
@@ -10,20 +11,25 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
 
 /** What the metadata know of remote storage. Immutable; may be read by any thread. */
 public final class RemoteImage {
-    static final RemoteImage EMPTY = new RemoteImage(TreePMap.empty(), TreePMap.empty());
+    static final RemoteImage EMPTY = new RemoteImage(TreePMap.empty(), TreePMap.empty(), Optional.empty());
 
     private final TreePMap<PartitionId, RemoteLogRecord> logs;
     private final TreePMap<TopicId, DeletedTopicRecord> deletedTopics;
+    private final Optional<OriginRecord> origin;
 
     private RemoteImage(
-            TreePMap<PartitionId, RemoteLogRecord> logs, TreePMap<TopicId, DeletedTopicRecord> deletedTopics) {
+            TreePMap<PartitionId, RemoteLogRecord> logs,
+            TreePMap<TopicId, DeletedTopicRecord> deletedTopics,
+            Optional<OriginRecord> origin) {
         this.logs = logs;
         this.deletedTopics = deletedTopics;
+        this.origin = origin;
     }
 
     /** The partition's pointer; of generation 0 if it has never committed an upload. */
@@ -47,12 +53,37 @@ public final class RemoteImage {
         return deletedTopics;
     }
 
+    /** True for a deleted topic whose objects are all kept. */
+    public boolean isRestorable(TopicId topic) {
+        DeletedTopicRecord deleted = deletedTopics.get(topic);
+        return deleted != null && !deleted.isPurging();
+    }
+
+    /** Empty unless this cluster was restored from the backup of another. */
+    public Optional<OriginRecord> origin() {
+        return origin;
+    }
+
+    /** True from the beginning of a cluster's restore until it is complete. */
+    public boolean isBeingRestored() {
+        return origin.isPresent() && !origin.get().isComplete();
+    }
+
+    /** The ids of the other clusters whose objects this one may delete. */
+    public List<String> takenOver() {
+        return origin.map(OriginRecord::takenOver).orElse(List.of());
+    }
+
+    RemoteImage with(OriginRecord record) {
+        return new RemoteImage(logs, deletedTopics, Optional.of(record));
+    }
+
     RemoteImage with(RemoteLogRecord record) {
-        return new RemoteImage(logs.plus(record.id(), record), deletedTopics);
+        return new RemoteImage(logs.plus(record.id(), record), deletedTopics, origin);
     }
 
     RemoteImage with(DeletedTopicRecord record) {
-        return new RemoteImage(logs, deletedTopics.plus(record.topic().id(), record));
+        return new RemoteImage(logs, deletedTopics.plus(record.topic().id(), record), origin);
     }
 
     RemoteImage without(RemoveDeletedTopicRecord record) {
@@ -60,23 +91,27 @@ public final class RemoteImage {
         for (int partition = 0; partition < record.partitionCount(); partition++) {
             kept = kept.minus(new PartitionId(record.id(), partition));
         }
-        return new RemoteImage(kept, deletedTopics.minus(record.id()));
+        return new RemoteImage(kept, deletedTopics.minus(record.id()), origin);
     }
 
     /** In the order of their keys. */
     List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>(deletedTopics.values());
         records.addAll(logs.values());
+        origin.ifPresent(records::add);
         return records;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof RemoteImage that && logs.equals(that.logs) && deletedTopics.equals(that.deletedTopics);
+        return other instanceof RemoteImage that
+                && logs.equals(that.logs)
+                && deletedTopics.equals(that.deletedTopics)
+                && origin.equals(that.origin);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(logs, deletedTopics);
+        return Objects.hash(logs, deletedTopics, origin);
     }
 }

@@ -48,8 +48,14 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
 
     /** Throws IOException for a file that is damaged, cut, of a later version, or something else. */
     public static MetadataBackup read(Path file) throws IOException {
-        try (InputStream raw = Files.newInputStream(file);
-                DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(raw)))) {
+        try (InputStream raw = Files.newInputStream(file)) {
+            return read(file.toString(), raw);
+        }
+    }
+
+    /** The same for bytes from elsewhere; the name is for messages. */
+    public static MetadataBackup read(String name, InputStream raw) throws IOException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(raw)))) {
             if (!in.readUTF().equals(MAGIC)) {
                 throw new ZipException("other content");
             }
@@ -67,9 +73,9 @@ public record MetadataBackup(ClusterImage image, long timeMs) {
                     .apply(index, encoded.stream().map(RecordCodec::fromBytes).toList());
             return new MetadataBackup(MetadataStateMachine.requireKnown(image), timeMs);
         } catch (ZipException | EOFException | UTFDataFormatException damaged) {
-            throw new IOException(file + " is damaged, or not written by \"lograft metadata save\"", damaged);
+            throw new IOException(name + " is damaged, or not written by \"lograft metadata save\"", damaged);
         } catch (UnknownMetadataException later) {
-            throw new IOException(file + ": " + later.getMessage(), later);
+            throw new IOException(name + ": " + later.getMessage(), later);
         }
     }
 }

@@ -443,6 +443,12 @@ public final class SettingTable {
             .byDefault(DAY_MS)
             .described("How long the objects of a deleted topic are kept. Give all brokers the same value.");
 
+    public static final Setting<Duration> REMOTE_BACKUP_INTERVAL = broker(
+                    REMOTE, "remote.storage.backup.interval.ms", millis(1_000, DAY_MS))
+            .byDefault(60_000)
+            .described(
+                    "How often the offsets of groups and queues are backed up in remote storage, if they have changed.");
+
     public static final Setting<Boolean> REMOTE_STORAGE = ofRemoteTopics("remote.storage.enable", flag())
             .byDefault(false)
             .described("If true, leaders upload the topic's records to remote.storage.url. A compacted topic is"

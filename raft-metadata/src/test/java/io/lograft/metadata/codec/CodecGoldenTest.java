@@ -31,6 +31,7 @@ import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
@@ -276,6 +277,7 @@ final class CodecGoldenTest {
                         List.of(List.of(new BrokerId(0), new BrokerId(2)))),
                 new MetadataCommand.CommitRemoteLog(REF, 4, REMOTE_LOG),
                 new MetadataCommand.AdvanceDeletedTopic(TOPIC, MetadataCommand.AdvanceDeletedTopic.Step.DATED, 1_000),
+                new MetadataCommand.RestoreFromStorage(new RestoreStep.Adopt(List.of(REMOTE_LOG), List.of())),
                 new MetadataCommand.AlterAccess(
                         List.of(
                                 AccessRule.allow("alice", Operation.READ, "orders-*")
@@ -333,7 +335,9 @@ final class CodecGoldenTest {
                         4,
                         3,
                         9,
-                        true),
+                        true,
+                        12),
+                new MetadataRecord.OriginRecord("old", true, List.of("old", "older"), 1_000),
                 new MetadataRecord.RemoveDeletedTopicRecord(TOPIC, 4),
                 new MetadataRecord.AccessRecord(new RoleMember("viewer", "alice")),
                 new MetadataRecord.RemoveAccessRecord(new BlockedUser("bob")),

@@ -49,6 +49,8 @@ import io.lograft.proto.v1.QueueServiceGrpc;
 import io.lograft.proto.v1.QuorumServiceGrpc;
 import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.proto.v1.RestoreClusterRequest;
+import io.lograft.proto.v1.RestoreServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.TransactRequest;
@@ -74,6 +76,7 @@ final class RpcRules {
         administration();
         mirrors();
         remoteStorage();
+        restores();
         operations();
         betweenBrokers();
     }
@@ -271,6 +274,19 @@ final class RpcRules {
         users(RemoteStorageServiceGrpc.getCheckStorageMethod()).onCluster(ALTER);
         users(RemoteStorageServiceGrpc.getVerifyStorageMethod()).onCluster(ALTER);
         brokers(RemoteStorageServiceGrpc.getProbeStorageMethod());
+    }
+
+    private static void restores() {
+        // The right to create a topic must not reveal the records that somebody has deleted.
+        users(RestoreServiceGrpc.getRestoreTopicMethod()).onCluster(ALTER).changesMetadata();
+        users(RestoreServiceGrpc.getRestoreClusterMethod())
+                .checks((call, request) -> {
+                    // A wrong URL may have credentials in it, which must not reach the audit log.
+                    RestoreClusterRequest shown = request.toBuilder().clearUrl().build();
+                    Stream.of(ALTER, ALTER_ACCESS, ALTER_CONFIGS)
+                            .forEach(operation -> call.demand(operation, Resource.CLUSTER, shown));
+                })
+                .changesMetadata();
     }
 
     private static void operations() {

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param url empty if this broker has none
  * @param cacheBytes empty to derive it from the heap
  * @param deleteDelay how long the objects of a deleted topic are kept
+ * @param backupInterval how often changed offsets are backed up
  * @param tier the local retention of topics that have none of their own
  * @param newTopicSettings what a new topic gets unless its creator sets the same key
  */
@@ -22,6 +23,7 @@ public record RemoteConfig(
         Optional<Long> cacheBytes,
         long uploadBytesPerSecond,
         Duration deleteDelay,
+        Duration backupInterval,
         TierConfig tier,
         Map<String, String> newTopicSettings) {
 
@@ -41,6 +43,7 @@ public record RemoteConfig(
                 values.optional(SettingTable.REMOTE_CACHE_BYTES),
                 values.optional(SettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(SettingTable.REMOTE_DELETE_DELAY),
+                values.value(SettingTable.REMOTE_BACKUP_INTERVAL),
                 TierConfig.ofBroker(
                         values.value(SettingTable.LOCAL_RETENTION_MS),
                         values.value(SettingTable.LOCAL_RETENTION_BYTES)),

@@ -30,14 +30,15 @@ public final class RemoteStorage implements AutoCloseable {
     private static final double MS_PER_SECOND = 1000;
 
     private final WatchedStore store;
-    private final ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
     private final RemoteLogs logs;
     private final RemoteReads reads;
+    private final EventLoop loop;
+    private final ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
 
     /** Starts no thread but one loop until a topic uses the store. */
     public RemoteStorage(BrokerConfig config, ClusterMember member, ThreadSource threads, BrokerMetrics metrics) {
         store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote()), member.clocks()::wallMs);
-        EventLoop loop = threads.loop("remote", member.clocks());
+        loop = threads.loop("remote", member.clocks());
         BrokerSession session = member.session();
         RemoteContext context = new RemoteContext(
                 () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
@@ -87,9 +88,13 @@ public final class RemoteStorage implements AutoCloseable {
         return logs;
     }
 
-    /** Calls that run on other threads, and count in the same metrics. */
-    StoreCalls callsOn(Executor threads) {
+    /** Calls that run on these threads, and count in the metrics. */
+    public StoreCalls callsOn(Executor threads) {
         return new ThreadedStoreCalls(store, threads, counts);
+    }
+
+    public EventLoop loop() {
+        return loop;
     }
 
     public RemoteReads reads() {

@@ -7,6 +7,7 @@ import io.lograft.broker.app.config.RemoteConfig;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.inspect.BucketVerifier;
 import io.lograft.broker.remote.inspect.StorageFacts;
 import io.lograft.broker.remote.inspect.StoreProbe;
@@ -20,7 +21,8 @@ public record StorageInspection(RemoteStorage remote, RemoteConfig config, Clust
     private static final int PROBE_THREADS = 4;
     private static final int VERIFICATION_THREADS = 16;
 
-    public RemoteStorageServiceApi service(ClusterState state, LocalReplicas replicas, Consumer<Throwable> fatal) {
+    public RemoteStorageServiceApi service(
+            ClusterState state, LocalReplicas replicas, Backups backups, Consumer<Throwable> fatal) {
         String url = config.url().orElse("");
         Clock clock = member.clocks();
         StorageFacts facts = new StorageFacts(
@@ -28,6 +30,7 @@ public record StorageInspection(RemoteStorage remote, RemoteConfig config, Clust
                 url,
                 remote.store(),
                 remote.logs(),
+                backups,
                 replicas,
                 config.deleteDelay().toMillis());
         return new RemoteStorageServiceApi(

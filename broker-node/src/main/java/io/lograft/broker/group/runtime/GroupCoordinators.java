@@ -115,6 +115,11 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
                         .toList());
     }
 
+    /** For backups: the consumer groups of each shard that is active here. */
+    public CompletableFuture<List<CoordinatorRuntime.Snapshot<GroupStanding>>> snapshots() {
+        return runtime.snapshots(GroupCore::standings);
+    }
+
     /** For metrics: the groups of a shard that is loading or busy are left out. */
     public CompletableFuture<List<GroupStanding>> standings(long withinMs) {
         return runtime.sample(GroupCore::standings, withinMs);

@@ -8,6 +8,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 
 /**
@@ -55,6 +56,13 @@ final class ImageCatalog implements TopicCatalog {
         return image.topic(partition.topic())
                 .filter(topic -> partition.partition() < topic.partitions().size())
                 .isPresent();
+    }
+
+    @Override
+    public OptionalLong restorableEnd(PartitionId partition) {
+        return image.remote().isRestorable(partition.topic())
+                ? OptionalLong.of(image.remote().log(partition).extent().endOffset())
+                : OptionalLong.empty();
     }
 
     @Override

@@ -110,15 +110,22 @@ public final class QueueLeaders implements QueueCoordination {
 
     private boolean isDeleted(ByteString topicId, long metadataIndex) {
         ClusterImage image = context.image().get();
+        TopicId id = TopicId.fromBytes(topicId.toByteArray());
         return image.index() >= metadataIndex
-                && image.topic(TopicId.fromBytes(topicId.toByteArray())).isEmpty();
+                && image.topic(id).isEmpty()
+                && !image.remote().isRestorable(id);
     }
 
-    /** Removes the state of deleted topics. */
+    /** Removes the state of deleted topics, once they cannot be restored. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
             store.topicsChanged(QueueStateShard::sweep);
         }
+    }
+
+    /** For backups: where the queues start, for each shard of the store that is active here. */
+    public CompletableFuture<List<CoordinatorRuntime.Snapshot<QueueStateShard.Start>>> snapshots() {
+        return store.snapshots(QueueStateShard::starts);
     }
 
     /** The gRPC service that other brokers call. */

@@ -5,7 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.broker.coordinator.ShardCore;
 import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.broker.queue.QueueHead;
+import io.lograft.broker.queue.StoredPage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueHeadValue;
@@ -17,8 +21,10 @@ import io.lograft.proto.v1.QueueReset;
 import io.lograft.proto.v1.QueueTopicEnrolment;
 import io.lograft.proto.v1.QueueWrite;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -46,6 +52,9 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         /** Tells the leader that this state exists. The message may be lost. */
         void remind(QueueLogKey key);
     }
+
+    /** A queue has finished all records of the partition below this offset. */
+    public record Start(String queue, PartitionId partition, long offset) {}
 
     private final StoredQueues stored = new StoredQueues();
     private final Deletions deletions;
@@ -78,6 +87,35 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
             }
         });
         stored.orphans().forEach(pagesKey -> removePages(pagesKey, turn));
+    }
+
+    /** Of each partition that a queue has started on. */
+    public List<Start> starts() {
+        List<Start> starts = new ArrayList<>();
+        stored.heads().forEach((key, head) -> {
+            if (!head.getState().isEmpty()) {
+                TopicId topic = TopicId.fromBytes(key.getTopicId().toByteArray());
+                starts.add(new Start(key.getQueue(), new PartitionId(topic, key.getPartition()), startOf(key, head)));
+            }
+        });
+        return starts;
+    }
+
+    private long startOf(QueueLogKey key, QueueHeadValue head) {
+        Map.Entry<Long, ByteString> first =
+                stored.pages(StoredQueues.pagesKey(key, head)).firstEntry();
+        try {
+            long next = QueueHead.decode(head.getState().asReadOnlyByteBuffer()).next();
+            return first == null
+                    ? next
+                    : Math.min(
+                            next,
+                            StoredPage.decode(first.getKey(), first.getValue().asReadOnlyByteBuffer())
+                                    .firstOffset());
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            // The partition's leader reports this state. No record is known to be finished.
+            return 0;
+        }
     }
 
     @Override

@@ -8,16 +8,18 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
-/** The frame around a manifest, a page or an index: a magic number, a version, the content, and a checksum of all. */
+/** The frame around a manifest, a page, an index or saved offsets: a magic number, a version, the content, and a checksum of all. */
 enum Envelope {
     MANIFEST(0x4c47524d),
     PAGE(0x4c475250),
-    INDEX(0x4c475249);
+    INDEX(0x4c475249),
+    OFFSETS(0x4c475247);
 
     private static final short VERSION = 1;
     private static final int OVERHEAD_BYTES = 10;
@@ -76,6 +78,16 @@ enum Envelope {
             list.add(element.read(in));
         }
         return list;
+    }
+
+    static void writeText(DataOutputStream out, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    static String readText(DataInputStream in) throws IOException {
+        return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
     }
 
     static int crc(ByteBuffer bytes) {

@@ -8,7 +8,6 @@ import io.lograft.model.TopicId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -52,23 +51,23 @@ public final class ManifestCodec {
     }
 
     private static void writeTopic(DataOutputStream out, Manifest.Topic topic) throws IOException {
-        writeText(out, topic.name());
+        Envelope.writeText(out, topic.name());
         out.writeInt(topic.partitionCount());
         out.writeInt(topic.replicationFactor());
         out.writeInt(topic.settings().size());
         for (Map.Entry<String, String> setting : topic.settings().entrySet()) {
-            writeText(out, setting.getKey());
-            writeText(out, setting.getValue());
+            Envelope.writeText(out, setting.getKey());
+            Envelope.writeText(out, setting.getValue());
         }
     }
 
     private static Manifest.Topic readTopic(DataInputStream in) throws IOException {
-        String name = readText(in);
+        String name = Envelope.readText(in);
         int partitionCount = in.readInt();
         int replicationFactor = in.readInt();
         SortedMap<String, String> settings = new TreeMap<>();
         for (int count = in.readInt(); count > 0; count--) {
-            settings.put(readText(in), readText(in));
+            settings.put(Envelope.readText(in), Envelope.readText(in));
         }
         return new Manifest.Topic(name, partitionCount, replicationFactor, settings);
     }
@@ -101,7 +100,7 @@ public final class ManifestCodec {
     private static void writeEntries(DataOutputStream out, List<RemoteObject> entries) throws IOException {
         out.writeInt(entries.size());
         for (RemoteObject entry : entries) {
-            writeText(out, entry.key());
+            Envelope.writeText(out, entry.key());
             out.writeLong(entry.baseOffset());
             out.writeLong(entry.nextOffset());
             out.writeLong(entry.sizeBytes());
@@ -116,7 +115,7 @@ public final class ManifestCodec {
         return Envelope.readList(
                 in,
                 entry -> new RemoteObject(
-                        readText(entry),
+                        Envelope.readText(entry),
                         entry.readLong(),
                         entry.readLong(),
                         entry.readLong(),
@@ -124,15 +123,5 @@ public final class ManifestCodec {
                         entry.readInt(),
                         entry.readLong(),
                         entry.readLong()));
-    }
-
-    private static void writeText(DataOutputStream out, String text) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.writeInt(bytes.length);
-        out.write(bytes);
-    }
-
-    private static String readText(DataInputStream in) throws IOException {
-        return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.inspect;
 
 import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.UploadState;
 import io.lograft.broker.remote.store.WatchedStore;
@@ -33,7 +34,13 @@ import java.util.Optional;
  * @param deleteDelayMs how long the objects of a deleted topic are kept
  */
 public record StorageFacts(
-        BrokerId self, String url, WatchedStore store, RemoteLogs uploads, LocalReplicas replicas, long deleteDelayMs) {
+        BrokerId self,
+        String url,
+        WatchedStore store,
+        RemoteLogs uploads,
+        Backups backups,
+        LocalReplicas replicas,
+        long deleteDelayMs) {
     public static boolean isUsed(ClusterImage image) {
         return image.topics().stream().anyMatch(topic -> usesStore(image, topic));
     }
@@ -49,6 +56,10 @@ public record StorageFacts(
     public BrokerStore broker() {
         BrokerStore.Builder broker =
                 BrokerStore.newBuilder().setBrokerId(self.value()).setUrl(url).setBehindMs(uploads.overdueMs());
+        Backups.Recency recency = backups.recency();
+        broker.setMetadataSavedMs(recency.metadataSavedMs())
+                .setOffsetsSavedMs(recency.offsetsSavedMs())
+                .setBackupBehindMs(recency.overdueMs());
         store.lastFailure().map(StorageFacts::failure).ifPresent(broker::setLastFailure);
         store.failingSinceMs().ifPresent(broker::setFailingSinceMs);
         return broker.build();

@@ -4,12 +4,13 @@ import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
-import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,9 @@ final class DeletedTopics {
 
     void tick(ClusterImage image) {
         Collection<DeletedTopicRecord> deleted = image.remote().deletedTopics().values();
-        if (deleted.isEmpty() || context.loop().clock().nowMs() < nextStepMs || !isInCharge(image)) {
+        if (deleted.isEmpty()
+                || context.loop().clock().nowMs() < nextStepMs
+                || !image.isFirstLive(context.self().get().id())) {
             return;
         }
         long wallMs = context.loop().clock().wallMs();
@@ -43,14 +46,6 @@ final class DeletedTopics {
                 .ifPresent(topic -> take(step(image, topic, wallMs), topic));
     }
 
-    private boolean isInCharge(ClusterImage image) {
-        return image.replicaBrokers().stream()
-                .filter(BrokerImage::isLive)
-                .findFirst()
-                .filter(broker -> broker.id().equals(context.self().get().id()))
-                .isPresent();
-    }
-
     private CompletableFuture<Void> step(ClusterImage image, DeletedTopicRecord topic, long wallMs) {
         TopicId id = topic.topic().id();
         if (topic.deletedMs() == 0) {
@@ -59,14 +54,25 @@ final class DeletedTopics {
         if (!topic.isPurging()) {
             return context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGING, 0));
         }
-        return context.store()
-                .list(RemoteKeys.ofTopic(image.clusterId(), id), "")
+        return someKeys(
+                        Stream.concat(Stream.of(image.clusterId()), image.remote().takenOver().stream())
+                                .toList(),
+                        id)
                 .thenCompose(listed -> listed.isEmpty()
                         ? context.submit(new AdvanceDeletedTopic(id, AdvanceDeletedTopic.Step.PURGED, 0))
                         : context.store()
                                 .delete(listed.stream()
                                         .map(ObjectStore.Listed::key)
                                         .toList()));
+    }
+
+    /** The topic's first keys below the first of these clusters that has any. */
+    private CompletableFuture<List<ObjectStore.Listed>> someKeys(List<String> clusters, TopicId id) {
+        return context.store()
+                .list(RemoteKeys.ofTopic(clusters.getFirst(), id), "")
+                .thenCompose(listed -> listed.isEmpty() && clusters.size() > 1
+                        ? someKeys(clusters.subList(1, clusters.size()), id)
+                        : CompletableFuture.completedFuture(listed));
     }
 
     private void take(CompletableFuture<Void> step, DeletedTopicRecord topic) {

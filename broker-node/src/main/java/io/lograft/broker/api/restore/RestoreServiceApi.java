@@ -1,0 +1,114 @@
+package io.lograft.broker.api.restore;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.access.AccessEntry;
+import io.lograft.access.BlockedUser;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.remote.restore.ClusterRestore;
+import io.lograft.broker.remote.restore.RestoreException;
+import io.lograft.broker.remote.restore.TopicRestore;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.transport.Callers;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.RestoreClusterRequest;
+import io.lograft.proto.v1.RestoreClusterResponse;
+import io.lograft.proto.v1.RestoreServiceGrpc;
+import io.lograft.proto.v1.RestoreTopicRequest;
+import io.lograft.proto.v1.RestoreTopicResponse;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the calls that restore topics and clusters. Safe for use by several threads. */
+public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreServiceApi.class);
+    private static final int CALLS_MAX = 32;
+
+    private final TopicRestore topics;
+    private final ClusterRestore cluster;
+    private final AccessChanges access;
+    private final Executor thread;
+    private final Semaphore places = new Semaphore(CALLS_MAX);
+
+    /** Restores run one after the other on {@code thread}, whose calls to other brokers are made as this broker. */
+    public RestoreServiceApi(TopicRestore topics, ClusterRestore cluster, AccessChanges access, Executor thread) {
+        this.topics = topics;
+        this.cluster = cluster;
+        this.access = access;
+        this.thread = thread;
+    }
+
+    @Override
+    public void restoreTopic(RestoreTopicRequest request, StreamObserver<RestoreTopicResponse> client) {
+        int idBytes = request.getTopicId().size();
+        if (idBytes != 0 && idBytes != TopicId.SIZE_BYTES) {
+            client.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + idBytes));
+            return;
+        }
+        Optional<TopicId> id = idBytes == 0 ? Optional.empty() : Optional.of(WireBytes.topicId(request.getTopicId()));
+        serve(
+                client,
+                () -> RestoreTopicResponse.newBuilder()
+                        .setTopic(topics.restore(request.getName(), id))
+                        .build());
+    }
+
+    @Override
+    public void restoreCluster(RestoreClusterRequest request, StreamObserver<RestoreClusterResponse> client) {
+        Optional<Caller> checked =
+                Callers.current().filter(caller -> caller.gatekeeper().mode() != SecurityMode.OPEN);
+        serve(client, () -> {
+            RestoreClusterResponse report = cluster.run(request, entries -> put(checked, entries));
+            return checked.isEmpty() && report.getUserCount() + report.getAclCount() > 0
+                    ? report.toBuilder()
+                            .addNotes(
+                                    "this cluster is open to all: the users and ACLs have no effect until you set security.dir")
+                            .build()
+                    : report;
+        });
+    }
+
+    /** An open cluster stores the entries too, or its own backups would lose them. The caller is not blocked. */
+    private CompletableFuture<CommandReply> put(Optional<Caller> checked, List<AccessEntry> entries) {
+        if (checked.isEmpty()) {
+            return access.controller().submit(new MetadataCommand.AlterAccess(entries, List.of()));
+        }
+        AccessEntry ownBlock = new BlockedUser(checked.get().identity().name());
+        return access.alter(
+                checked.get(),
+                entries.stream().filter(entry -> !entry.equals(ownBlock)).toList(),
+                List.of());
+    }
+
+    private <R> void serve(StreamObserver<R> client, Supplier<R> work) {
+        if (!places.tryAcquire()) {
+            client.onError(GrpcErrors.exception(ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker"));
+            return;
+        }
+        thread.execute(() -> {
+            try {
+                client.onNext(work.get());
+                client.onCompleted();
+            } catch (RestoreException refused) {
+                client.onError(GrpcErrors.exception(refused.code(), refused.getMessage()));
+            } catch (RuntimeException unforeseen) {
+                LOG.warn("a restore has failed", unforeseen);
+                client.onError(GrpcErrors.exception(
+                        ErrorCode.INTERNAL, "the restore has failed; the broker's log has the cause"));
+            } finally {
+                places.release();
+            }
+        });
+    }
+}

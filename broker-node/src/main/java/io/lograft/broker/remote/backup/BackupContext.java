@@ -1,0 +1,17 @@
+package io.lograft.broker.remote.backup;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * What {@link Backups} use of the broker.
+ *
+ * @param loop owns all state of this package
+ * @param encoders turn a backup into bytes, which takes a while for large metadata
+ */
+public record BackupContext(
+        BrokerId self, Supplier<ClusterImage> image, StoreCalls store, EventLoop loop, Executor encoders) {}

@@ -1,0 +1,144 @@
+package io.lograft.broker.remote.backup;
+
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backups in one directory of the store. It writes one if the content has changed, and deletes all but the newest
+ * few. Owned by: the context's loop.
+ */
+final class BackupSeries {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupSeries.class);
+    private static final long WARN_AGAIN_MS = 600_000;
+
+    private final BackupContext context;
+    private final String directory;
+    private final int keptCount;
+
+    /** The keys in the directory, ascending; null if they have to be listed. */
+    private List<String> keys;
+
+    /** The content of the newest backup; null if it is not known. */
+    private List<?> saved;
+
+    private boolean isBusy;
+    private long savedMs;
+    private long changedSinceMs = Long.MAX_VALUE;
+    private long warnAtMs = Long.MIN_VALUE;
+
+    BackupSeries(BackupContext context, String directory, int keptCount) {
+        this.context = context;
+        this.directory = directory;
+        this.keptCount = keptCount;
+    }
+
+    /** For how long a change has been known without being saved; 0 if there is none. */
+    long overdueMs() {
+        return changedSinceMs == Long.MAX_VALUE ? 0 : context.loop().clock().nowMs() - changedSinceMs;
+    }
+
+    /** When the newest backup was written; 0 before the first that this series knows of. */
+    long savedMs() {
+        return savedMs;
+    }
+
+    /**
+     * Shows it the present content. The caller repeats this, and so retries what has failed.
+     *
+     * @param content only for comparisons. No first backup is written for an empty one
+     * @param bytesAt encodes the backup of a time, on another thread
+     */
+    void offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
+        if (isBusy || content.equals(saved)) {
+            return;
+        }
+        isBusy = true;
+        changedSinceMs = Math.min(changedSinceMs, context.loop().clock().nowMs());
+        long wallMs = context.loop().clock().wallMs();
+        var unused = listed().thenComposeAsync(
+                        before -> content.isEmpty() && before.isEmpty()
+                                ? CompletableFuture.completedFuture(before)
+                                : write(before, next(before, order, wallMs), bytesAt),
+                        context.encoders())
+                .whenCompleteAsync((after, failure) -> written(content, after, failure), context.loop());
+    }
+
+    private CompletableFuture<List<String>> listed() {
+        return keys != null
+                ? CompletableFuture.completedFuture(keys)
+                : context.store()
+                        .listAll(directory)
+                        .thenApply(found ->
+                                found.stream().map(ObjectStore.Listed::key).toList());
+    }
+
+    /** Sorts after the other backups of its order, even if the clock has gone back. */
+    private BackupKeys.Version next(List<String> before, long order, long wallMs) {
+        long timeMs = before.stream()
+                .flatMap(key -> BackupKeys.parse(key).stream())
+                .filter(version -> version.order() == order)
+                .mapToLong(version -> version.timeMs() + 1)
+                .reduce(wallMs, Math::max);
+        return new BackupKeys.Version(directory, order, timeMs);
+    }
+
+    private CompletableFuture<List<String>> write(
+            List<String> before, BackupKeys.Version version, LongFunction<byte[]> bytesAt) {
+        List<String> after = new ArrayList<>(before);
+        after.add(version.key());
+        after.sort(null);
+        return context.store()
+                .put(version.key(), List.of(ByteBuffer.wrap(bytesAt.apply(version.timeMs()))))
+                .thenApply(done -> after);
+    }
+
+    private void written(List<?> content, List<String> after, Throwable failure) {
+        if (failure != null) {
+            // The write may have taken place nevertheless.
+            saved = null;
+            end(null, "cannot write a backup", failure);
+            return;
+        }
+        saved = content;
+        after.forEach(key -> BackupKeys.parse(key).ifPresent(version -> savedMs = version.timeMs()));
+        changedSinceMs = Long.MAX_VALUE;
+        List<String> old = outdated(after);
+        CompletableFuture<Void> pruned = old.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : context.store().delete(old);
+        var unused = pruned.whenCompleteAsync(
+                (done, refusal) -> end(after.subList(old.size(), after.size()), "cannot delete old backups", refusal),
+                context.loop());
+    }
+
+    /** The first keys, up to the oldest backup that is kept. */
+    private List<String> outdated(List<String> all) {
+        List<String> whole =
+                all.stream().filter(key -> BackupKeys.parse(key).isPresent()).toList();
+        int count = whole.size() <= keptCount ? 0 : all.indexOf(whole.get(whole.size() - keptCount));
+        return List.copyOf(all.subList(0, Math.min(count, ObjectStore.KEYS_MAX)));
+    }
+
+    private void end(List<String> left, String trouble, Throwable failure) {
+        isBusy = false;
+        keys = failure == null ? List.copyOf(left) : null;
+        long nowMs = context.loop().clock().nowMs();
+        if (failure != null && nowMs >= warnAtMs) {
+            warnAtMs = nowMs + WARN_AGAIN_MS;
+            Throwable cause = StoreException.unwrap(failure);
+            LOG.warn(
+                    "{} in {}: {}",
+                    trouble,
+                    directory,
+                    cause instanceof StoreException ? cause.getMessage() : cause.toString());
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Backs up the metadata and the offsets of groups and queues in remote storage while the cluster runs. {@link
+ * io.lograft.broker.remote.backup.Backups} is the entry.
+ *
+ * <p>Threading: all state belongs to one loop. Backups are encoded, and the store is called, on other threads.
+ *
+ * <p>Reaches threads, clocks, the store and the coordinators only through its arguments.
+ */
+package io.lograft.broker.remote.backup;

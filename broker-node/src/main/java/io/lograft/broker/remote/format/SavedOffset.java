@@ -1,0 +1,45 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+
+/**
+ * Where a consumer group or a queue continues in a partition, as a backup has it.
+ *
+ * @param metadata the text that a consumer has committed with it; empty for a queue
+ */
+public record SavedOffset(String group, PartitionId partition, long offset, String metadata) {
+    public static byte[] encode(List<SavedOffset> offsets) {
+        return Envelope.OFFSETS.seal(out -> {
+            out.writeInt(offsets.size());
+            for (SavedOffset saved : offsets) {
+                Envelope.writeText(out, saved.group);
+                out.write(saved.partition.topic().toBytes());
+                out.writeInt(saved.partition.partition());
+                out.writeLong(saved.offset);
+                Envelope.writeText(out, saved.metadata);
+            }
+        });
+    }
+
+    /** The key is needed only for messages. */
+    public static List<SavedOffset> decode(String key, byte[] bytes) throws StoreException {
+        return Envelope.OFFSETS.open(
+                key,
+                bytes,
+                whole -> Envelope.readList(
+                        whole,
+                        in -> new SavedOffset(
+                                Envelope.readText(in),
+                                new PartitionId(new TopicId(in.readLong(), in.readLong()), in.readInt()),
+                                in.readLong(),
+                                Envelope.readText(in))));
+    }
+
+    /** The same, but not beyond an end. */
+    public SavedOffset upTo(long endOffset) {
+        return new SavedOffset(group, partition, Math.min(offset, endOffset), metadata);
+    }
+}

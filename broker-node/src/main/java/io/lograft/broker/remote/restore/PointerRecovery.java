@@ -1,0 +1,95 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Brings the pointers of older metadata up to what the store holds. Without this, a leader would take all later uploads
+ * for leftovers, and delete them. No broker of the cluster may run meanwhile.
+ *
+ * @param image the metadata with those pointers
+ * @param movedCount how many pointers have changed
+ * @param notes sentences for the operator
+ */
+public record PointerRecovery(ClusterImage image, int movedCount, List<String> notes) {
+
+    /** True if the cluster of these metadata has used remote storage, or was about to. */
+    public static boolean isNeeded(ClusterImage old) {
+        return old.remote().logs().stream().anyMatch(RemoteLogRecord::hasManifest)
+                || old.topics().stream()
+                        .anyMatch(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY);
+    }
+
+    /** Changes nothing in the store. Throws {@link RestoreException} if it cannot be read. */
+    public static PointerRecovery of(ClusterImage old, BucketReader bucket) {
+        if (isNeeded(old) && !bucket.hasKeys(old.clusterId() + "/")) {
+            throw new RestoreException(
+                    "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        SortedSet<String> notes = new TreeSet<>();
+        Set<PartitionId> stored = new HashSet<>();
+        for (StoredLog log : StoredLog.ofCluster(bucket, old.clusterId())) {
+            stored.add(log.id());
+            if (RestoreRules.isNew(old, log.id().topic())) {
+                notes.add("these metadata lack topic " + log.topic().name()
+                        + "; its objects stay in remote storage, unused");
+            } else if (!log.isGivenUpIn(old)
+                    && !log.pointer().equals(old.remote().log(log.id()))) {
+                records.add(log.pointer());
+                notes.addAll(notesOn(old, log));
+            }
+        }
+        for (RemoteLogRecord pointer : old.remote().logs()) {
+            if (pointer.hasManifest() && !stored.contains(pointer.id())) {
+                requireNoKeys(old, bucket, pointer.id());
+                records.add(new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", RemoteExtent.NONE));
+                notes.add(old.nameOf(pointer.id()) + " has no records in remote storage any more");
+            }
+        }
+        int movedCount = records.size();
+        if (movedCount > 0 && old.metadataVersion() < MetadataVersion.KAFKA_PARITY) {
+            // The cluster was upgraded after the backup, or it could not have uploaded.
+            records.add(new MetadataRecord.ClusterRecord(old.clusterId(), MetadataVersion.KAFKA_PARITY));
+        }
+        return new PointerRecovery(old.apply(old.index() + 1, records), movedCount, List.copyOf(notes));
+    }
+
+    /** Objects whose manifest is lost would be swept, though they may be the only copy of their records. */
+    private static void requireNoKeys(ClusterImage old, BucketReader bucket, PartitionId id) {
+        String prefix = RemoteKeys.ofPartition(old.clusterId(), id);
+        if (bucket.hasKeys(prefix)) {
+            throw new RestoreException(old.nameOf(id)
+                    + " has objects but no manifest; to go on without their records, move the keys below " + prefix
+                    + " away");
+        }
+    }
+
+    private static List<String> notesOn(ClusterImage old, StoredLog log) {
+        List<String> notes = new ArrayList<>(log.damage().stream().toList());
+        String name = log.topic().name();
+        if (old.topic(log.id().topic()).isEmpty()) {
+            notes.add("topic " + name
+                    + " is deleted in these metadata, and has uploaded since; to keep it, run: lograft topic restore "
+                    + name);
+        } else if (old.partition(log.id()).isEmpty()) {
+            notes.add("topic " + name + " had grown to " + Amount.of(log.topic().partitionCount(), "partition")
+                    + "; add them again to get their uploaded records back");
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,150 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.Restoration;
+import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Which topics come back from a backup of the metadata and the manifests in the store. Pure. */
+final class RestorePlan {
+    /** A topic as it is created, and those of its partitions that have a manifest. */
+    record PlannedTopic(DeletedTopicRecord shape, List<StoredLog> logs) {
+        TopicId id() {
+            return shape.topic().id();
+        }
+    }
+
+    private final ClusterImage saved;
+    private final int epochMin;
+    private final SortedMap<String, PlannedTopic> topics = new TreeMap<>();
+    private final List<PlannedTopic> deletedTopics = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    RestorePlan(ClusterImage saved, List<StoredLog> stored, long wallMs) {
+        this.saved = saved;
+        this.epochMin = Restoration.epochAt(wallMs);
+        Map<TopicId, List<StoredLog>> logs = stored.stream()
+                .filter(log -> !log.isGivenUpIn(saved))
+                .collect(Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
+        for (TopicImage topic : saved.topics()) {
+            List<StoredLog> own = Optional.ofNullable(logs.remove(topic.id())).orElse(List.of());
+            if (!topic.internal()) {
+                int replicaCount =
+                        Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
+                add(
+                        new DeletedTopicRecord(
+                                topic.toRecord(),
+                                topic.partitions().size(),
+                                replicaCount,
+                                0,
+                                false,
+                                RestoreRules.nextEpoch(topic)),
+                        own);
+            }
+        }
+        for (DeletedTopicRecord deleted : saved.remote().deletedTopics().values()) {
+            List<StoredLog> own =
+                    Optional.ofNullable(logs.remove(deleted.topic().id())).orElse(List.of());
+            deletedTopics.add(planned(deleted, deleted.isPurging() ? List.of() : own));
+        }
+        logs.values().forEach(this::addUnknown);
+        noteWhatIsLeftOut();
+    }
+
+    private void add(DeletedTopicRecord shape, List<StoredLog> logs) {
+        boolean discards = TierConfig.of(shape.topic().configs()).mode() == TierConfig.Mode.DISCARD;
+        PlannedTopic planned = planned(shape, discards ? List.of() : logs);
+        topics.put(shape.topic().name(), planned);
+        planned.logs().forEach(log -> log.damage().ifPresent(notes::add));
+    }
+
+    /** A manifest may know of partitions that were added after the backup. */
+    private PlannedTopic planned(DeletedTopicRecord shape, List<StoredLog> logs) {
+        int partitionCount =
+                logs.stream().mapToInt(log -> log.topic().partitionCount()).reduce(shape.partitionCount(), Math::max);
+        int epoch = logs.stream().mapToInt(log -> log.leaderEpoch() + 2).reduce(epochMin, Math::max);
+        var grown = new DeletedTopicRecord(
+                shape.topic(),
+                partitionCount,
+                shape.replicationFactor(),
+                shape.deletedMs(),
+                shape.isPurging(),
+                shape.nextEpoch());
+        return new PlannedTopic(grown.undated(epoch), logs);
+    }
+
+    /** A topic that was created after the backup is described by its manifests. */
+    private void addUnknown(List<StoredLog> logs) {
+        StoredLog newest = logs.stream()
+                .max(Comparator.comparingLong(log -> log.pointer().extent().uploadedMs()))
+                .orElseThrow();
+        Manifest.Topic topic = newest.topic();
+        TopicId id = newest.id().topic();
+        if (topics.containsKey(topic.name())) {
+            notes.add(
+                    "the objects of another topic " + topic.name() + " are ignored, as the backup lacks its id " + id);
+            return;
+        }
+        notes.add("the backup lacks topic " + topic.name() + ", so its settings come from its manifests");
+        // These two are replaced by the manifest's settings, which always have them.
+        TopicRecord record = new TopicRecord(
+                id,
+                topic.name(),
+                TopicDefaults.STANDARD.minInsyncReplicas(),
+                TopicDefaults.STANDARD.flushMode(),
+                topic.settings(),
+                false);
+        add(new DeletedTopicRecord(record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0), logs);
+    }
+
+    private void noteWhatIsLeftOut() {
+        List<String> mirrored = saved.topics().stream()
+                .filter(topic -> saved.mirrors().readOnlyLink(topic.id()).isPresent())
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+        if (!mirrored.isEmpty()) {
+            notes.add("mirrors are not restored, so their topics become writable: " + Amount.some(mirrored));
+        }
+        List<String> brokers = saved.settingsOwners().stream()
+                .filter(owner -> owner.kind() == SettingsOwner.Kind.BROKER)
+                .filter(owner -> saved.settings(owner).keySet().stream()
+                        .anyMatch(key -> !SettingTable.ofBrokers().get(key).isAnnounced()))
+                .map(SettingsOwner::name)
+                .toList();
+        if (!brokers.isEmpty()) {
+            notes.add("the settings of single brokers are not restored: broker " + Amount.some(brokers));
+        }
+    }
+
+    /** By name. */
+    List<PlannedTopic> topics() {
+        return List.copyOf(topics.values());
+    }
+
+    /** They come back as deleted topics. */
+    List<PlannedTopic> deletedTopics() {
+        return deletedTopics;
+    }
+
+    List<String> notes() {
+        return notes;
+    }
+}

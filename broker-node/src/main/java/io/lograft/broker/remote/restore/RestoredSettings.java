@@ -1,0 +1,60 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.StoredPassword;
+import io.lograft.metadata.codec.CommandParts;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The settings, users, ACLs and quotas that a backup adds to a cluster. What the cluster has already stays. Pure. */
+record RestoredSettings(ClusterImage saved, ClusterImage present) {
+
+    /** Without those of single brokers, whose ids may mean other machines now. */
+    List<MetadataCommand> settings() {
+        List<MetadataCommand> commands = new ArrayList<>();
+        for (SettingsOwner owner : saved.settingsOwners()) {
+            SortedMap<String, String> missing = new TreeMap<>(saved.settings(owner));
+            missing.keySet().removeAll(present.settings(owner).keySet());
+            if (owner.kind() != SettingsOwner.Kind.BROKER && !missing.isEmpty()) {
+                commands.add(new MetadataCommand.AlterSettings(owner, missing, new TreeSet<>(), false));
+            }
+        }
+        return commands;
+    }
+
+    /** In parts that fit into a command. */
+    List<List<AccessEntry>> access() {
+        Map<String, List<AccessEntry>> missing = units(saved);
+        missing.keySet().removeAll(units(present).keySet());
+        return CommandParts.of(
+                        List.copyOf(missing.values()), part -> new MetadataCommand.AlterAccess(joined(part), List.of()))
+                .stream()
+                .map(RestoredSettings::joined)
+                .filter(part -> !part.isEmpty())
+                .toList();
+    }
+
+    /** A user's hashes count as one, or a new password would get an old one beside it. */
+    private static Map<String, List<AccessEntry>> units(ClusterImage image) {
+        return image.access().values().stream()
+                .collect(Collectors.groupingBy(
+                        entry -> entry instanceof StoredPassword password
+                                ? "password of " + password.user()
+                                : entry.key(),
+                        TreeMap::new,
+                        Collectors.toList()));
+    }
+
+    private static List<AccessEntry> joined(Collection<List<AccessEntry>> units) {
+        return units.stream().flatMap(List::stream).toList();
+    }
+}

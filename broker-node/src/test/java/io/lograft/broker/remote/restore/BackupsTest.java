@@ -1,0 +1,122 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static io.lograft.broker.remote.restore.RestoreRig.keys;
+import static io.lograft.broker.remote.restore.RestoreRig.upload;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.SavedOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What is backed up while a cluster runs, and what that costs. */
+final class BackupsTest {
+    private static final String METADATA = BackupKeys.METADATA.prefix("cluster");
+    private static final String GROUPS = BackupKeys.GROUPS.prefix("cluster");
+
+    private final TieredBroker broker = RestoreRig.tiered();
+    private final List<Backups.ShardOffsets> shards = new ArrayList<>();
+    private final Backups backups = RestoreRig.backUp(broker, shards);
+
+    private void coordinate(int leaderEpoch, long... offsets) {
+        List<SavedOffset> saved = new ArrayList<>();
+        for (long offset : offsets) {
+            saved.add(new SavedOffset("größe", ORDERS, offset, "text"));
+        }
+        shards.clear();
+        shards.add(new Backups.ShardOffsets(BackupKeys.GROUPS, 7, leaderEpoch, saved));
+        broker.pass(5_000);
+    }
+
+    private ClusterBackup newest() {
+        return ClusterBackup.read(RestoreRig.bucket(broker), "cluster");
+    }
+
+    @Test
+    void uploadsElectionsAndUnchangedOffsetsCostNoRequest() {
+        coordinate(0, 5);
+        broker.store.calls.clear();
+
+        upload(broker, 30);
+        broker.reelect();
+        broker.pass(120_000);
+
+        assertThat(broker.store.calls).isNotEmpty().noneMatch(call -> call.contains("/backup/"));
+    }
+
+    @Test
+    void eachChangeIsSavedAndOldBackupsArePruned() {
+        for (int change = 1; change <= 15; change++) {
+            broker.alter("retention.bytes=" + change);
+            coordinate(0, change);
+        }
+
+        assertThat(newest().metadata().image().topic("orders").orElseThrow().configs())
+                .containsEntry("retention.bytes", "15");
+        assertThat(newest().groups()).containsExactly(new SavedOffset("größe", ORDERS, 15, "text"));
+        assertThat(keys(broker, METADATA, "")).hasSize(10);
+        assertThat(keys(broker, GROUPS, "")).hasSize(2);
+        assertThat(backups.recency().offsetsSavedMs()).isEqualTo(newest().offsetsMs());
+    }
+
+    @Test
+    void anEmptyShardIsSavedOnlyToReplaceFormerOffsets() {
+        coordinate(0);
+        assertThat(keys(broker, GROUPS, "")).isEmpty();
+
+        coordinate(0, 5);
+        coordinate(1);
+
+        assertThat(newest().groups()).isEmpty();
+    }
+
+    @Test
+    void aDeposedCoordinatorsLateBackupIsNotTheNewest() {
+        coordinate(2, 9);
+        coordinate(1, 5);
+
+        assertThat(newest().groups()).extracting(SavedOffset::offset).containsExactly(9L);
+    }
+
+    @Test
+    void aFailedBackupIsReportedAndRetried() {
+        broker.store.refuses = call -> true;
+        coordinate(0, 5);
+        broker.pass(20_000);
+        assertThat(backups.recency().overdueMs()).isGreaterThan(20_000);
+
+        broker.store.refuses = call -> false;
+        broker.pass(5_000);
+
+        assertThat(backups.recency().overdueMs()).isZero();
+        assertThat(newest().groups()).hasSize(1);
+    }
+
+    @Test
+    void aDeniedDeletionDoesNotRepeatTheBackup() {
+        broker.store.refuses = call -> call.startsWith("delete");
+        for (int offset = 1; offset <= 4; offset++) {
+            coordinate(0, offset);
+        }
+
+        assertThat(keys(broker, GROUPS, "")).hasSize(4);
+    }
+
+    @Test
+    void aDamagedBackupIsReplacedByTheOneBefore() {
+        coordinate(0, 5);
+        broker.alter("retention.bytes=7");
+        coordinate(0, 6);
+        broker.store.objects.get(keys(broker, GROUPS, "").getLast())[15]++;
+        broker.store.objects.get(keys(broker, METADATA, "").getLast())[40]++;
+
+        assertThat(newest().groups()).extracting(SavedOffset::offset).containsExactly(5L);
+        assertThat(newest().metadata().image().topic("orders").orElseThrow().configs())
+                .doesNotContainKey("retention.bytes");
+        assertThat(newest().notes()).hasSize(2).allMatch(note -> note.contains("is damaged"));
+    }
+}

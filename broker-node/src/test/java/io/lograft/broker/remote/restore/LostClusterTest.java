@@ -1,0 +1,274 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static io.lograft.broker.remote.TieredBroker.range;
+import static io.lograft.broker.remote.restore.RestoreRig.keys;
+import static io.lograft.broker.remote.restore.RestoreRig.upload;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.access.BlockedUser;
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.RestoreClusterRequest;
+import io.lograft.proto.v1.RestoreClusterResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The cluster "second" is restored from the backup of "cluster". */
+final class LostClusterTest {
+    private static final String URL = "s3://bucket/shop";
+    private static final SettingsOwner BILLING = SettingsOwner.group("billing");
+
+    private final TieredBroker original = RestoreRig.tiered();
+    private final TieredBroker second = RestoreRig.tiered();
+    private final Map<String, Long> offsets = new TreeMap<>();
+
+    @BeforeEach
+    void backUpAndStartAnEmptyCluster() {
+        RestoreRig.backUp(
+                original,
+                List.of(
+                        new Backups.ShardOffsets(
+                                BackupKeys.GROUPS,
+                                0,
+                                0,
+                                List.of(
+                                        new SavedOffset("billing", ORDERS, 70, ""),
+                                        new SavedOffset("ahead", ORDERS, 900, ""))),
+                        new Backups.ShardOffsets(
+                                BackupKeys.QUEUES, 0, 0, List.of(new SavedOffset("jobs", ORDERS, 80, "")))));
+        original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
+        original.submit(new MetadataCommand.AlterSettings(
+                BILLING, new TreeMap<>(Map.of("share.auto.offset.reset", "earliest")), new TreeSet<>(), false));
+        upload(original, 150);
+        original.deleteRecords(30);
+        original.reelect();
+        original.pass(3_000);
+
+        second.dropDisk();
+        second.continueWith(List.of(
+                new MetadataRecord.ClusterRecord("second", MetadataVersion.LATEST),
+                second.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
+        second.store.objects.putAll(original.store.objects);
+    }
+
+    private RestoreClusterResponse run(RestoreClusterRequest.Builder request) {
+        RestoredOffsets coordinators = new RestoredOffsets() {
+            @Override
+            public void commit(String group, List<SavedOffset> saved) {
+                offsets.put(group, saved.getFirst().offset());
+            }
+
+            @Override
+            public void start(String queue, List<SavedOffset> saved) {
+                commit("queue " + queue, saved);
+            }
+        };
+        RestoreClusterResponse answer = new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators)
+                .run(
+                        request.build(),
+                        put -> CompletableFuture.completedFuture(
+                                second.submit(new MetadataCommand.AlterAccess(put, List.of()))));
+        second.pass(3_000);
+        return answer;
+    }
+
+    private static RestoreClusterRequest.Builder from(String url) {
+        return RestoreClusterRequest.newBuilder().setUrl(url).setExecute(true);
+    }
+
+    private void assertRestored() {
+        assertThat(second.offset(new Position.Earliest())).isEqualTo(30);
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 150));
+        assertThat(offsets).isEqualTo(Map.of("billing", 70L, "ahead", 150L, "queue jobs", 80L));
+        assertThat(second.image().access().values()).containsExactly(new BlockedUser("mallory"));
+        assertThat(second.image().settings(BILLING)).hasSize(1);
+        assertThat(second.image().remote().isBeingRestored()).isFalse();
+    }
+
+    private MetadataCommand allocation() {
+        return new MetadataCommand.AllocateProducerIds(new BrokerRef(RestoreRig.SELF, 1), 1_000);
+    }
+
+    @Test
+    void thePlanChangesNothing() {
+        List<MetadataRecord> before = second.image().toRecords();
+
+        RestoreClusterResponse plan = run(from(URL).setExecute(false));
+
+        assertThat(plan.getTopics(0).getNewestEndMs())
+                .isEqualTo(original.pointer().extent().uploadedMs());
+        assertThat(plan.getGroupCount()).isEqualTo(2);
+        assertThat(second.image().toRecords()).isEqualTo(before);
+        assertThat(second.store.calls).noneMatch(call -> call.startsWith("put") || call.startsWith("delete"));
+    }
+
+    @Test
+    void everythingComesBackAndNoProducerIdIsUsedTwice() {
+        original.submit(allocation());
+
+        run(from(URL));
+
+        assertRestored();
+        assertThat(second.image().nextProducerId())
+                .isGreaterThan(original.image().nextProducerId());
+    }
+
+    @Test
+    void anInterruptedRestoreContinues() {
+        for (var step : List.of(RestoreStep.Adopt.class, RestoreStep.Create.class, RestoreStep.Finish.class)) {
+            second.dropsCommand = command ->
+                    command instanceof MetadataCommand.RestoreFromStorage restore && step.isInstance(restore.step());
+            assertThatThrownBy(() -> run(from(URL))).hasMessageContaining("has died");
+            second.pass(1_000);
+        }
+        second.dropsCommand = command -> false;
+
+        run(from(URL));
+
+        assertRestored();
+    }
+
+    @Test
+    void aCompleteRestoreIsNotRepeated() {
+        run(from(URL));
+        second.deleteTopic();
+        second.pass(40_000);
+
+        assertThat(run(from(URL)).getWasComplete()).isTrue();
+        assertThat(second.image().topics()).isEmpty();
+    }
+
+    @Test
+    void besideTheOriginalNeitherDeletesTheOthersObjects() {
+        List<String> originals = keys(second, "cluster/", "");
+        run(from(URL));
+        upload(second, 50);
+        List<String> seconds = keys(second, "second/", "");
+        seconds.forEach(key -> original.store.objects.put(key, second.store.objects.get(key)));
+
+        second.deleteRecords(190);
+        second.pass(90_000);
+        second.deleteTopic();
+        second.pass(60_000);
+        original.deleteTopic();
+        original.pass(60_000);
+
+        assertThat(keys(second, "", "")).isEqualTo(originals);
+        assertThat(keys(original, "second/", "")).isNotEmpty().isEqualTo(seconds);
+    }
+
+    @Test
+    void theRestoredClusterNeedsNoManifestOrPageOfTheOriginal() {
+        assertThat(keys(second, "cluster/", ".page")).isNotEmpty();
+        run(from(URL));
+
+        second.store.objects.keySet().removeIf(key -> key.startsWith("cluster/") && !key.endsWith(".log"));
+        second.reelect();
+
+        assertRestored();
+    }
+
+    @Test
+    void afterATakeOverTheOriginalsObjectsGoAsTheyExpire() {
+        run(from(URL));
+        assertThat(run(from(URL).setTakeOver(true)).getIsTakenOver()).isTrue();
+        second.deleteRecords(100);
+        TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 10_000);
+        List<String> before = keys(second, "cluster/", "");
+        second.pass(10_000);
+        sweeper.sweepIfDue(Runnable::run);
+        assertThat(keys(second, "cluster/", ""))
+                .as("while this cluster has no backup")
+                .isEqualTo(before);
+
+        RestoreRig.backUp(second, List.of());
+        second.pass(70_000);
+        sweeper.sweepIfDue(Runnable::run);
+
+        assertThat(keys(second, "cluster/", ""))
+                .isEqualTo(second.objects().stream().map(object -> object.key()).toList());
+        assertThat(second.readFrom(100)).isEqualTo(range(100, 150));
+        second.deleteTopic();
+        second.pass(60_000);
+        assertThat(keys(second, "cluster/", "")).isEmpty();
+    }
+
+    @Test
+    void aTopicThatIsNewerThanTheBackupComesFromItsManifest() {
+        List<MetadataRecord> records = new ArrayList<>(original.image().toRecords());
+        records.removeIf(
+                record -> record.key().startsWith("topic/") || record.key().startsWith("remote/"));
+        ClusterImage earlier = ClusterImage.empty().apply(1, records);
+        second.store.objects.put(
+                keys(second, BackupKeys.METADATA.prefix("cluster"), "").getLast(),
+                new MetadataBackup(earlier, 0).toBytes());
+
+        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("the backup lacks topic orders");
+        assertRestored();
+    }
+
+    @Test
+    void aClusterThatWasUsedIsRefused() {
+        second.submit(allocation());
+        assertThatThrownBy(() -> run(from(URL))).hasMessageContaining("has handed out producer ids");
+
+        second.submit(new MetadataCommand.CreateTopic(
+                new TopicId(9, 9), "early", 1, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+        assertThatThrownBy(() -> run(from(URL))).hasMessageContaining("this one has topics: early");
+        assertThat(second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)))
+                        .error())
+                .isEqualTo(ErrorCode.RESTORE_FAILED);
+    }
+
+    @Test
+    void aCallersUrlIsNeitherOpenedNorRepeated() {
+        for (String url : List.of("file:///etc", "s3://key:secret@bucket/shop", URL + "-secret", "")) {
+            assertThatThrownBy(() -> run(from(url)))
+                    .hasMessageContaining("must be this cluster's")
+                    .hasMessageNotContaining("secret");
+        }
+        assertThat(second.store.calls).isEmpty();
+
+        for (String rest : List.of("/../secret", "/cluster/../cluster", "/second")) {
+            assertThatThrownBy(() -> run(from(URL + rest))).hasMessageContaining("has no backup");
+        }
+        assertThat(second.store.calls).allMatch("list "::equals);
+    }
+
+    @Test
+    void oneOfSeveralClustersIsChosenByItsId() {
+        keys(second, BackupKeys.ofCluster("cluster"), "")
+                .forEach(key -> second.store.objects.put(
+                        "third" + key.substring("cluster".length()), second.store.objects.get(key)));
+        assertThatThrownBy(() -> run(from(URL)))
+                .hasMessageContainingAll("the backups of 2 clusters", "cluster, saved", "third, saved");
+
+        run(from(URL + "/cluster/"));
+
+        assertRestored();
+        assertThatThrownBy(() -> run(from(URL + "/third"))).hasMessageContaining("is restored from cluster cluster");
+    }
+}

@@ -1,0 +1,114 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static io.lograft.broker.remote.TieredBroker.range;
+import static io.lograft.broker.remote.restore.RestoreRig.upload;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.service.offset.OffsetQuestion.Position;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A deleted topic comes back until its objects are purged, which here is after 20 seconds. */
+final class TopicRestoreTest {
+    private static final TopicId OTHER = new TopicId(9, 9);
+
+    private final TieredBroker broker = RestoreRig.tiered();
+    private final TopicRestore restore = new TopicRestore(RestoreRig.context(broker));
+
+    @BeforeEach
+    void deleteIt() {
+        upload(broker, 60);
+        broker.deleteRecords(15);
+        broker.reelect();
+        broker.deleteTopic();
+        broker.pass(3_000);
+    }
+
+    private void createAgain() {
+        var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
+        var create =
+                new MetadataCommand.CreateTopic(OTHER, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false);
+        assertThat(broker.submit(create).isOk()).isTrue();
+    }
+
+    private void assertRefused(Optional<TopicId> id, ErrorCode code, String why) {
+        assertThatThrownBy(() -> restore.restore("orders", id))
+                .hasMessageContaining(why)
+                .isInstanceOfSatisfying(
+                        RestoreException.class,
+                        refused -> assertThat(refused.code()).isEqualTo(code));
+    }
+
+    @Test
+    void itKeepsItsSettingsAndItsStartAndIsNotPurged() {
+        assertThat(restore.restore("orders", Optional.empty()).getNewestEndMs()).isPositive();
+        broker.pass(3_000);
+        upload(broker, 10);
+
+        broker.assertSwept();
+        assertThat(broker.image().topic("orders").orElseThrow().configs()).containsEntry("local.retention.bytes", "1");
+        assertThat(broker.image().partition(ORDERS).orElseThrow().leaderEpoch()).isGreaterThan(1);
+        assertThat(broker.offset(new Position.Earliest())).isEqualTo(15);
+        assertThat(broker.readFrom(15)).isEqualTo(range(15, 70));
+    }
+
+    @Test
+    void itsNameMustBeFreeAndUnambiguous() {
+        createAgain();
+        assertRefused(Optional.empty(), ErrorCode.TOPIC_ALREADY_EXISTS, "delete it first");
+        broker.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        assertRefused(Optional.empty(), ErrorCode.RESTORE_FAILED, "2 deleted topics have the name orders");
+        assertRefused(Optional.of(new TopicId(1, 1)), ErrorCode.UNKNOWN_TOPIC, "and the id");
+
+        restore.restore("orders", Optional.of(ORDERS.topic()));
+        restore.restore("orders", Optional.of(ORDERS.topic()));
+
+        assertThat(broker.image().remote().deletedTopics()).containsOnlyKeys(OTHER);
+    }
+
+    @Test
+    void itIsTooLateOnceThePurgeHasBegun() {
+        broker.store.refuses = call -> true;
+        broker.pass(30_000);
+        assertRefused(Optional.empty(), ErrorCode.RESTORE_FAILED, "its objects are being deleted");
+
+        broker.store.refuses = call -> false;
+        broker.pass(40_000);
+        assertRefused(Optional.empty(), ErrorCode.UNKNOWN_TOPIC, "no deleted topic has the name");
+    }
+
+    @Test
+    void aLatePurgeDoesNotHitTheRestoredTopic() {
+        restore.restore("orders", Optional.empty());
+
+        var late = new MetadataCommand.AdvanceDeletedTopic(
+                ORDERS.topic(), MetadataCommand.AdvanceDeletedTopic.Step.PURGING, 0);
+
+        assertThat(broker.submit(late).error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+    }
+
+    @Test
+    void aTopicThatIsCreatedAgainDuringAnOutageIsEmptyAndTheOldKeysGo() {
+        broker.store.refuses = call -> true;
+        createAgain();
+        broker.pass(40_000);
+        assertThat(broker.image().remote().logs(OTHER)).isEmpty();
+        assertThat(broker.store.objects).isNotEmpty();
+
+        broker.store.refuses = call -> false;
+        broker.pass(40_000);
+
+        assertThat(broker.store.objects).isEmpty();
+        assertThat(broker.image().topic(OTHER)).isPresent();
+    }
+}

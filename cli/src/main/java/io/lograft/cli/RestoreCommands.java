@@ -1,0 +1,186 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.Json;
+import io.lograft.client.Lograft;
+import io.lograft.client.RestoreAdmin;
+import io.lograft.client.RestoreAdmin.BackupContents;
+import io.lograft.client.RestoreAdmin.RestoredCluster;
+import io.lograft.client.RestoreAdmin.RestoredTopic;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verbs that bring a deleted topic or a lost cluster back from remote storage. */
+final class RestoreCommands {
+    private RestoreCommands() {}
+
+    /** {@code topic restore}. */
+    @Command(
+            name = "restore",
+            description =
+                    "Bring a deleted topic back from remote storage, with its settings and the offsets of its groups.",
+            footer = {
+                "",
+                "The topic must have had remote.storage.enable=true. Records that were not uploaded are lost.",
+                "",
+                "Examples:",
+                "  lograft storage status",
+                "  lograft topic restore orders"
+            })
+    static final class RestoreTopic extends ClusterVerb {
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.")
+        private String name;
+
+        @Option(
+                names = "--id",
+                paramLabel = "ID",
+                description = "Which one to restore, if several deleted topics have the name.")
+        private String id;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            if (id != null && !id.matches("\\p{XDigit}{32}")) {
+                throw wrongUsage("--id takes 32 hexadecimal digits, as \"storage status\" shows them");
+            }
+            RestoreAdmin restores = cluster.admin().restores();
+            RestoredTopic topic =
+                    id == null ? restores.restoreTopic(name) : restores.restoreTopic(name, TopicId.parse(id));
+            return Result.of(json(topic), out -> {
+                out.println("restored topic " + topic.name());
+                out.print(table(List.of(topic)));
+            });
+        }
+    }
+
+    /** {@code cluster restore}. */
+    @Command(
+            name = "restore",
+            description =
+                    "Fill an empty cluster with the topics, users and offsets that another one has backed up in remote storage.",
+            footer = {
+                "",
+                "Keep all clients stopped until it has finished. After an interruption, run it again.",
+                "",
+                "Examples:",
+                "  lograft cluster restore --from s3://backups/shop",
+                "  lograft cluster restore --from s3://backups/shop --execute"
+            })
+    static final class RestoreCluster extends ClusterVerb {
+        @Option(
+                names = "--from",
+                required = true,
+                paramLabel = "URL",
+                description =
+                        "The brokers' remote.storage.url. If it has the backups of several clusters, add a slash and a cluster's id.")
+        private String url;
+
+        @Option(names = "--execute", description = "Apply it. Default: only show what would come back.")
+        private boolean isMeant;
+
+        @Option(
+                names = "--take-over",
+                description =
+                        "Delete the other cluster's objects as they expire here. IF THAT CLUSTER STILL RUNS, IT LOSES RECORDS.")
+        private boolean takesOver;
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            RestoreAdmin restores = cluster.admin().restores();
+            RestoredCluster restored = isMeant
+                    ? restores.restoreCluster(
+                            url, takesOver ? RestoreAdmin.SourceObjects.TAKE_OVER : RestoreAdmin.SourceObjects.KEEP)
+                    : restores.planClusterRestore(url);
+            Map<String, Object> json = Json.object(
+                    "executed", isMeant,
+                    "sourceClusterId", restored.sourceClusterId(),
+                    "takenOver", restored.isTakenOver(),
+                    "backup", restored.contents().map(RestoreCommands::json).orElse(null),
+                    "notes", restored.notes());
+            return Result.of(json, out -> {
+                restored.contents().ifPresent(contents -> print(restored.sourceClusterId(), contents, out));
+                restored.notes().forEach(note -> out.println("note: " + note));
+                out.println(outcome(restored));
+            });
+        }
+
+        private String outcome(RestoredCluster restored) {
+            if (!isMeant && restored.contents().isPresent()) {
+                return "nothing was changed; add --execute to restore this";
+            }
+            return (restored.contents().isPresent() ? "restored" : "already restored") + " from cluster "
+                    + restored.sourceClusterId()
+                    + (restored.isTakenOver()
+                            ? ", whose objects are taken over"
+                            : "; its objects are never deleted from here until you run this with --execute --take-over");
+        }
+    }
+
+    private static Map<String, Object> json(BackupContents contents) {
+        return Json.object(
+                "metadataSavedMs", contents.metadataSaved().toEpochMilli(),
+                "offsetsSavedMs",
+                        contents.offsetsSaved().map(Instant::toEpochMilli).orElse(null),
+                "topics", contents.topics().stream().map(RestoreCommands::json).toList(),
+                "userCount", contents.userCount(),
+                "aclCount", contents.aclCount(),
+                "quotaCount", contents.quotaCount(),
+                "groupCount", contents.groupCount(),
+                "queueCount", contents.queueCount());
+    }
+
+    private static void print(String source, BackupContents contents, ResultStream out) {
+        out.println("backup of cluster " + source);
+        out.println("metadata, saved " + ago(contents.metadataSaved()) + ": "
+                + Amount.of(contents.topics().size(), "topic") + ", "
+                + Amount.of(contents.userCount(), "user") + ", " + Amount.of(contents.aclCount(), "ACL") + ", "
+                + Amount.of(contents.quotaCount(), "quota"));
+        out.println(contents.offsetsSaved()
+                .map(saved -> "offsets, saved " + ago(saved) + ": " + Amount.of(contents.groupCount(), "group") + ", "
+                        + Amount.of(contents.queueCount(), "queue"))
+                .orElse("no offsets were saved"));
+        out.print(table(contents.topics()));
+        List<String> empty = contents.topics().stream()
+                .filter(topic -> topic.newestEnd().isEmpty())
+                .map(RestoredTopic::name)
+                .toList();
+        if (!empty.isEmpty()) {
+            out.println("without records in remote storage, and so empty: " + Amount.some(empty));
+        }
+    }
+
+    private static Table table(List<RestoredTopic> topics) {
+        Table table = new Table("TOPIC", "PARTITIONS", "EMPTY", "REPLICAS", "BYTES", "OLDEST-END", "NEWEST-END");
+        topics.forEach(topic -> table.row(
+                topic.name(),
+                topic.partitionCount(),
+                topic.emptyPartitionCount(),
+                topic.replicationFactor(),
+                topic.sizeBytes(),
+                topic.oldestEnd().map(RestoreCommands::ago).orElse("-"),
+                topic.newestEnd().map(RestoreCommands::ago).orElse("-")));
+        return table;
+    }
+
+    private static String ago(Instant time) {
+        return Amount.ofSeconds(
+                        Math.max(0, Duration.between(time, Instant.now()).toSeconds())) + " ago";
+    }
+
+    private static Map<String, Object> json(RestoredTopic topic) {
+        return Json.object(
+                "name", topic.name(),
+                "topicId", topic.id().toString(),
+                "partitionCount", topic.partitionCount(),
+                "replicationFactor", topic.replicationFactor(),
+                "emptyPartitionCount", topic.emptyPartitionCount(),
+                "sizeBytes", topic.sizeBytes(),
+                "oldestEndMs", topic.oldestEnd().map(Instant::toEpochMilli).orElse(null),
+                "newestEndMs", topic.newestEnd().map(Instant::toEpochMilli).orElse(null));
+    }
+}

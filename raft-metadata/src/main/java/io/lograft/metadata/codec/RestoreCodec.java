@@ -1,0 +1,84 @@
+package io.lograft.metadata.codec;
+
+import com.google.protobuf.Message;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.proto.v1.StoredCommand;
+import io.lograft.proto.v1.StoredRecord;
+
+/** The steps of a restore and the record of a cluster's origin, in the form of the metadata log. Stateless; any thread. */
+final class RestoreCodec {
+    private RestoreCodec() {}
+
+    static StoredCommand.RestoreFromStorage toProto(RestoreStep step) {
+        var stored = StoredCommand.RestoreFromStorage.newBuilder();
+        switch (step) {
+            case RestoreStep.Undelete undelete ->
+                stored.getUndeleteBuilder()
+                        .setTopicId(ProtoFields.bytes(undelete.id()))
+                        .setPlacementSeed(undelete.placementSeed());
+            case RestoreStep.Begin begin ->
+                stored.getBeginBuilder().setSource(begin.source()).setNextProducerId(begin.nextProducerId());
+            case RestoreStep.Adopt adopt ->
+                stored.getAdoptBuilder()
+                        .addAllLogs(adopt.logs().stream()
+                                .map(RemoteLogCodec::toProto)
+                                .toList())
+                        .addAllDeletedTopics(adopt.deletedTopics().stream()
+                                .map(RemoteLogCodec::toProto)
+                                .toList());
+            case RestoreStep.Create create ->
+                stored.getCreateBuilder()
+                        .setTopic(RemoteLogCodec.toProto(create.topic()))
+                        .setPlacementSeed(create.placementSeed());
+            case RestoreStep.Finish finish -> stored.setFinish(toProto(finish.origin()));
+        }
+        return stored.build();
+    }
+
+    static StoredRecord.Origin toProto(OriginRecord origin) {
+        return StoredRecord.Origin.newBuilder()
+                .setSource(origin.source())
+                .setIsComplete(origin.isComplete())
+                .addAllTakenOver(origin.takenOver())
+                .setTakenOverMs(origin.takenOverMs())
+                .build();
+    }
+
+    static RestoreStep fromProto(StoredCommand.RestoreFromStorage stored) {
+        stored.getAllFields().values().forEach(step -> known((Message) step));
+        return switch (stored.getStepCase()) {
+            case UNDELETE ->
+                new RestoreStep.Undelete(
+                        ProtoFields.topicId(stored.getUndelete().getTopicId()),
+                        stored.getUndelete().getPlacementSeed());
+            case BEGIN ->
+                new RestoreStep.Begin(
+                        stored.getBegin().getSource(), stored.getBegin().getNextProducerId());
+            case ADOPT ->
+                new RestoreStep.Adopt(
+                        stored.getAdopt().getLogsList().stream()
+                                .map(log -> RemoteLogCodec.fromProto(known(log)))
+                                .toList(),
+                        stored.getAdopt().getDeletedTopicsList().stream()
+                                .map(topic -> RemoteLogCodec.fromProto(known(topic)))
+                                .toList());
+            case CREATE ->
+                new RestoreStep.Create(
+                        RemoteLogCodec.fromProto(known(stored.getCreate().getTopic())),
+                        stored.getCreate().getPlacementSeed());
+            case FINISH -> new RestoreStep.Finish(fromProto(stored.getFinish()));
+            case STEP_NOT_SET -> throw new IllegalArgumentException("no step is named");
+        };
+    }
+
+    static OriginRecord fromProto(StoredRecord.Origin stored) {
+        return new OriginRecord(
+                stored.getSource(), stored.getIsComplete(), stored.getTakenOverList(), stored.getTakenOverMs());
+    }
+
+    private static <M extends Message> M known(M part) {
+        ProtoFields.requireKnown("command RESTORE_FROM_STORAGE", part);
+        return part;
+    }
+}

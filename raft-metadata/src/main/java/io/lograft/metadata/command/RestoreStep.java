@@ -1,0 +1,37 @@
+package io.lograft.metadata.command;
+
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.model.TopicId;
+import java.util.List;
+
+/**
+ * A step that brings topics back from remote storage. Each may be repeated. {@link Undelete} stands alone, and the others
+ * restore a cluster in the order of this file.
+ */
+public sealed interface RestoreStep {
+    /** Recreates a deleted topic under its id, with the pointers that it has left. */
+    record Undelete(TopicId id, long placementSeed) implements RestoreStep {}
+
+    /**
+     * Binds an empty cluster to the one that it is restored from.
+     *
+     * @param nextProducerId above all ids that the source has handed out
+     */
+    record Begin(String source, long nextProducerId) implements RestoreStep {}
+
+    /** Stores the pointers of topics that are not created yet, and the source's deleted topics. */
+    record Adopt(List<RemoteLogRecord> logs, List<DeletedTopicRecord> deletedTopics) implements RestoreStep {
+        public Adopt {
+            logs = List.copyOf(logs);
+            deletedTopics = List.copyOf(deletedTopics);
+        }
+    }
+
+    /** Creates a topic of the source, which is described as if it had been deleted. */
+    record Create(DeletedTopicRecord topic, long placementSeed) implements RestoreStep {}
+
+    /** Ends the restore. A later one may still take over the source's objects. */
+    record Finish(OriginRecord origin) implements RestoreStep {}
+}

@@ -1,0 +1,180 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides the steps that bring a deleted topic or a lost cluster back from remote storage. */
+public final class RestoreRules {
+    private static final Decision UNCHANGED = new Decision(List.of(), CommandReply.OK);
+
+    private RestoreRules() {}
+
+    static Decision decide(ClusterImage image, RestoreStep step) {
+        return switch (step) {
+            case RestoreStep.Undelete undelete -> undelete(image, undelete);
+            case RestoreStep.Begin begin -> begin(image, begin);
+            case RestoreStep.Adopt adopt -> image.remote().isBeingRestored() ? adopt(image, adopt) : notUnderWay();
+            case RestoreStep.Create create ->
+                image.remote().isBeingRestored()
+                        ? create(image, create.topic(), create.placementSeed())
+                        : notUnderWay();
+            case RestoreStep.Finish finish -> finish(image, finish.origin());
+        };
+    }
+
+    private static Decision undelete(ClusterImage image, RestoreStep.Undelete step) {
+        if (image.topic(step.id()).isPresent()) {
+            return UNCHANGED;
+        }
+        DeletedTopicRecord deleted = image.remote().deletedTopics().get(step.id());
+        if (deleted == null) {
+            return Decision.refused(ErrorCode.UNKNOWN_TOPIC, "no deleted topic has the id " + step.id());
+        }
+        String name = deleted.topic().name();
+        if (deleted.isPurging()) {
+            return Decision.refused(
+                    ErrorCode.RESTORE_FAILED,
+                    "topic " + name
+                            + " cannot be restored: remote.storage.delete.delay.ms has passed, and its objects are being deleted");
+        }
+        if (image.topic(name).isPresent()) {
+            return Decision.refused(
+                    ErrorCode.TOPIC_ALREADY_EXISTS,
+                    "another topic has the name " + name + " now; delete it first, and then restore the id "
+                            + step.id());
+        }
+        return create(image, deleted, step.placementSeed());
+    }
+
+    /** With fewer brokers than the topic had replicas, it gets one on each. */
+    private static Decision create(ClusterImage image, DeletedTopicRecord former, long placementSeed) {
+        TopicRecord topic = former.topic();
+        TopicDefaults asBefore = new TopicDefaults(
+                former.partitionCount(), former.replicationFactor(), topic.minInsyncReplicas(), topic.flushMode());
+        Decision created = TopicChange.create(
+                image,
+                new MetadataCommand.CreateTopic(
+                        topic.id(), topic.name(), 0, 0, topic.configs(), asBefore, placementSeed, false, false));
+        List<MetadataRecord> records = new ArrayList<>();
+        for (MetadataRecord record : created.records()) {
+            records.add(
+                    record instanceof PartitionRecord partition ? continued(partition, former.nextEpoch()) : record);
+        }
+        if (!records.isEmpty() && image.remote().deletedTopics().containsKey(topic.id())) {
+            records.add(new MetadataRecord.RemoveDeletedTopicRecord(topic.id(), 0));
+        }
+        return new Decision(records, created.reply());
+    }
+
+    /** An epoch above all of the topic's. It leaves one out, which then counts as unclean. */
+    public static int nextEpoch(TopicImage topic) {
+        return 2
+                + topic.partitions().stream()
+                        .mapToInt(partition -> Math.max(partition.leaderEpoch(), partition.partitionEpoch()))
+                        .max()
+                        .orElseThrow();
+    }
+
+    /** The records that were not uploaded are lost, so the epoch before this one counts as unclean. */
+    static PartitionRecord continued(PartitionRecord created, int epoch) {
+        return new PartitionRecord(
+                created.id(),
+                created.replicas(),
+                created.isr(),
+                List.of(),
+                List.of(),
+                created.leader(),
+                epoch,
+                epoch,
+                epoch - 1,
+                Optional.empty());
+    }
+
+    /** Why this cluster cannot be restored from that one; empty if it can, or if that restore has begun already. */
+    public static Optional<String> obstacle(ClusterImage image, String source) {
+        if (image.remote().origin().isPresent()) {
+            return image.remote()
+                    .origin()
+                    .filter(origin -> !origin.source().equals(source))
+                    .map(origin -> "this cluster is restored from cluster " + origin.source());
+        }
+        return whyNotEmpty(image);
+    }
+
+    /** Empty for a cluster in which a restore may begin. */
+    public static Optional<String> whyNotEmpty(ClusterImage image) {
+        List<String> topics = image.topics().stream()
+                .filter(topic -> !topic.internal())
+                .map(TopicImage::name)
+                .sorted()
+                .toList();
+        if (!topics.isEmpty()) {
+            return Optional.of(
+                    "only an empty cluster can be restored, and this one has topics: " + Amount.some(topics));
+        }
+        // A producer with the id of one in the restored records could have its batches taken for that one's retries.
+        return image.nextProducerId() == 0
+                ? Optional.empty()
+                : Optional.of("this cluster has handed out producer ids that the restored records may have too;"
+                        + " stop all clients, and start the brokers with empty directories");
+    }
+
+    private static Decision begin(ClusterImage image, RestoreStep.Begin step) {
+        Optional<String> obstacle = obstacle(image, step.source());
+        if (obstacle.isPresent()) {
+            return Decision.refused(ErrorCode.RESTORE_FAILED, obstacle.get());
+        }
+        return image.remote().origin().isPresent()
+                ? UNCHANGED
+                : new Decision(
+                        List.of(
+                                new MetadataRecord.ProducerIdsRecord(step.nextProducerId()),
+                                new OriginRecord(step.source(), false, List.of(), 0)),
+                        CommandReply.OK);
+    }
+
+    /** A topic that an earlier run has created may have uploaded since, so its pointers stay. */
+    private static Decision adopt(ClusterImage image, RestoreStep.Adopt step) {
+        List<MetadataRecord> records = new ArrayList<>();
+        step.logs().stream().filter(log -> isNew(image, log.id().topic())).forEach(records::add);
+        step.deletedTopics().stream()
+                .filter(deleted -> isNew(image, deleted.topic().id()))
+                .forEach(records::add);
+        return new Decision(records, CommandReply.OK);
+    }
+
+    /** True unless the topic exists here, or is among the deleted ones. */
+    public static boolean isNew(ClusterImage image, TopicId topic) {
+        return image.topic(topic).isEmpty() && !image.remote().deletedTopics().containsKey(topic);
+    }
+
+    private static Decision finish(ClusterImage image, OriginRecord wanted) {
+        Optional<OriginRecord> present =
+                image.remote().origin().filter(origin -> origin.source().equals(wanted.source()));
+        if (present.isEmpty() || !wanted.isComplete()) {
+            return notUnderWay();
+        }
+        return present.get().takenOver().isEmpty() && !present.get().equals(wanted)
+                ? new Decision(List.of(wanted), CommandReply.OK)
+                : UNCHANGED;
+    }
+
+    private static Decision notUnderWay() {
+        return Decision.refused(ErrorCode.RESTORE_FAILED, "no such restore is under way");
+    }
+}
