@@ -117,6 +117,15 @@ move() {
   echo $(($(now_ms) - from))
 }
 
+# The former replica is deleted after the command has returned, which must not count for the next move.
+await_deletion() {
+  local from=$SECONDS
+  until (($(du -sm "$three" 2> /dev/null | cut -f1) < move_mb * 3 / 2 + local_mb * 2 + 2000)); do
+    ((SECONDS - from < 900)) || { note "error: the former replica is still on the disk after 15 minutes"; exit 1; }
+    sleep 1
+  done
+}
+
 moves() {
   local run tiered_ms local_ms what="move a replica of $move_mb MB"
   fill tiered
@@ -127,8 +136,7 @@ moves() {
     row local "$what" "time (s)" "$(calculate "$local_ms / 1000")"
     row tiered "$what" "time (s)" "$(calculate "$tiered_ms / 1000")"
     row tiered "$what" "share of the untiered time (%)" "$(calculate "100 * $tiered_ms / $local_ms")"
-    # The former replica is deleted after the command has returned, which must not count for the next move.
-    until (($(du -sm "$three" 2> /dev/null | cut -f1) < move_mb * 3 / 2 + local_mb * 2 + 2000)); do sleep 1; done
+    await_deletion
   done
 }
 
