@@ -47,6 +47,10 @@ public final class Backups {
     private List<Object> digest = List.of();
     private long digestIndex = -1;
     private boolean isAsking;
+
+    /** A restore that nobody finishes would keep the cluster from writing backups, so its time counts as overdue. */
+    private long restoringSinceMs = Long.MAX_VALUE;
+
     private volatile Recency recency = new Recency(0, 0, 0);
 
     public Backups(BackupContext context, Supplier<CompletableFuture<List<ShardOffsets>>> coordinators) {
@@ -66,13 +70,15 @@ public final class Backups {
     }
 
     private void publishRecency() {
+        long nowMs = context.loop().clock().nowMs();
+        boolean isRestoring = context.image().get().remote().isBeingRestored();
+        restoringSinceMs = isRestoring ? Math.min(restoringSinceMs, nowMs) : Long.MAX_VALUE;
         recency = new Recency(
                 metadata == null ? 0 : metadata.savedMs(),
                 offsets.values().stream().mapToLong(BackupSeries::savedMs).max().orElse(0),
                 Stream.concat(Stream.ofNullable(metadata), offsets.values().stream())
                         .mapToLong(BackupSeries::overdueMs)
-                        .max()
-                        .orElse(0));
+                        .reduce(isRestoring ? nowMs - restoringSinceMs : 0, Math::max));
     }
 
     /** Half a restore is no backup, and would only be a second cluster to choose from. */

@@ -48,6 +48,10 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
             if (RestoreRules.isNew(old, log.id().topic())) {
                 notes.add("these metadata lack topic " + log.topic().name()
                         + "; its objects stay in remote storage, unused");
+            } else if (log.isOutdatedIn(old)) {
+                // An older manifest would bring deleted records back, and have the later objects swept.
+                notes.add("the last upload of " + log.name()
+                        + " is damaged in remote storage; when the cluster runs again, run: lograft storage verify");
             } else if (!log.isGivenUpIn(old)
                     && !log.pointer().equals(old.remote().log(log.id()))) {
                 records.add(log.pointer());
@@ -55,7 +59,7 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
             }
         }
         for (RemoteLogRecord pointer : old.remote().logs()) {
-            if (pointer.hasManifest() && !stored.contains(pointer.id())) {
+            if (pointer.hasManifest() && !stored.contains(pointer.id()) && !isPurging(old, pointer.id())) {
                 requireNoKeys(old, bucket, pointer.id());
                 records.add(new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", RemoteExtent.NONE));
                 notes.add(old.nameOf(pointer.id()) + " has no records in remote storage any more");
@@ -67,6 +71,10 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
             records.add(new MetadataRecord.ClusterRecord(old.clusterId(), MetadataVersion.KAFKA_PARITY));
         }
         return new PointerRecovery(old.apply(old.index() + 1, records), movedCount, List.copyOf(notes));
+    }
+
+    private static boolean isPurging(ClusterImage old, PartitionId id) {
+        return old.remote().deletedTopics().containsKey(id.topic()) && !old.remote().isRestorable(id.topic());
     }
 
     /** Objects whose manifest is lost would be swept, though they may be the only copy of their records. */

@@ -12,12 +12,14 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -65,6 +67,7 @@ final class RestorePlan {
             deletedTopics.add(planned(deleted, deleted.isPurging() ? List.of() : own));
         }
         logs.values().forEach(this::addUnknown);
+        noteLostManifests(stored);
         noteWhatIsLeftOut();
     }
 
@@ -112,6 +115,19 @@ final class RestorePlan {
                 topic.settings(),
                 false);
         add(new DeletedTopicRecord(record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0), logs);
+    }
+
+    private void noteLostManifests(List<StoredLog> stored) {
+        Set<PartitionId> found = stored.stream().map(StoredLog::id).collect(Collectors.toSet());
+        List<String> lost = saved.remote().logs().stream()
+                .filter(pointer -> pointer.extent().hasRecords() && !found.contains(pointer.id()))
+                .filter(pointer -> saved.partition(pointer.id()).isPresent())
+                .map(pointer -> saved.nameOf(pointer.id()))
+                .toList();
+        if (!lost.isEmpty()) {
+            notes.add("these partitions had uploaded records, but have no manifest, so they come back empty and"
+                    + " --take-over deletes their objects: " + Amount.some(lost));
+        }
     }
 
     private void noteWhatIsLeftOut() {

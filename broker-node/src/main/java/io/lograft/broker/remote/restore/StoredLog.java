@@ -126,6 +126,12 @@ record StoredLog(RemoteLogRecord pointer, Manifest.Topic topic, List<String> mis
         return !known.hasManifest() && known.generation() >= pointer.generation();
     }
 
+    /** True if these metadata have a later manifest, which the store must have lost. */
+    boolean isOutdatedIn(ClusterImage image) {
+        RemoteLogRecord known = image.remote().log(id());
+        return known.hasManifest() && OLDEST_FIRST.compare(pointer.manifestKey(), known.manifestKey()) < 0;
+    }
+
     String name() {
         return topic.name() + "-" + id().partition();
     }

@@ -65,8 +65,7 @@ public final class TakenOverKeys {
     private boolean sweep() {
         ClusterImage image = context.image().get();
         try {
-            // Until this cluster has a backup, the source's is the only one.
-            if (ClusterBackup.versions(context.bucket(), image.clusterId()).isEmpty()) {
+            if (!isTakeOverBackedUp(image.clusterId())) {
                 return false;
             }
             for (String cluster : image.remote().takenOver()) {
@@ -78,6 +77,15 @@ public final class TakenOverKeys {
             LOG.warn("cannot delete the objects that were taken over yet: {}", failed.getMessage());
             return false;
         }
+    }
+
+    /** Until then the source's backup may be the only one, as this cluster's may be from before the restore. */
+    private boolean isTakeOverBackedUp(String clusterId) {
+        if (ClusterBackup.versions(context.bucket(), clusterId).isEmpty()) {
+            return false;
+        }
+        ClusterImage saved = ClusterBackup.read(context.bucket(), clusterId).metadata().image();
+        return !saved.remote().takenOver().isEmpty();
     }
 
     /** The keys of a deleted topic go with its purge, and those of an unknown topic stay. */

@@ -10,9 +10,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +26,9 @@ public final class DirectoryStore implements ObjectStore {
     public static final String UNFINISHED_SUFFIX = ".part";
 
     private static final int IO_BYTES_MAX = 256 << 10;
+
+    /** Backups hold the hashes of passwords. The group has access, as brokers may run as different users. */
+    private static final String FILE_MODE = "rw-rw----";
 
     private final Path root;
 
@@ -62,7 +67,9 @@ public final class DirectoryStore implements ObjectStore {
 
     private static void write(Path file, List<ByteBuffer> parts) throws IOException {
         try (FileChannel channel = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE)))) {
             for (ByteBuffer part : parts) {
                 for (int at = part.position(); at < part.limit(); ) {
                     at += channel.write(piece(part, at));

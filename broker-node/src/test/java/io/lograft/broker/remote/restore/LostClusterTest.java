@@ -217,6 +217,47 @@ final class LostClusterTest {
     }
 
     @Test
+    void aBackupFromBeforeTheRestoreDoesNotReplaceTheOriginals() {
+        RestoreRig.backUp(second, List.of());
+        second.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("early")), List.of()));
+        second.pass(3_000);
+        assertThat(keys(second, BackupKeys.ofCluster("second"), "")).isNotEmpty();
+        second.store.refuses = call -> call.startsWith("put " + BackupKeys.ofCluster("second"));
+        run(from(URL).setTakeOver(true));
+        List<String> before = keys(second, "cluster/", "");
+
+        new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0).sweepIfDue(Runnable::run);
+
+        assertThat(keys(second, "cluster/", "")).isEqualTo(before);
+    }
+
+    @Test
+    void theBackupsOfAnUnfinishedRestoreAreBehind() {
+        Backups backups = RestoreRig.backUp(second, List.of());
+        second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)));
+        second.pass(20_000);
+        assertThat(backups.recency().overdueMs()).isGreaterThan(10_000);
+
+        run(from(URL));
+        second.pass(3_000);
+
+        assertThat(backups.recency().overdueMs()).isZero();
+    }
+
+    @Test
+    void thePlanNamesAPartitionWhoseManifestIsLost() {
+        second.store.objects.put(
+                keys(second, BackupKeys.METADATA.prefix("cluster"), "").getLast(),
+                new MetadataBackup(original.image(), 0).toBytes());
+        second.store.objects.keySet().removeIf(key -> key.endsWith(".manifest"));
+
+        assertThat(run(from(URL).setExecute(false)).getNotesList())
+                .singleElement()
+                .asString()
+                .contains("no manifest", "orders-0");
+    }
+
+    @Test
     void aTopicThatIsNewerThanTheBackupComesFromItsManifest() {
         List<MetadataRecord> records = new ArrayList<>(original.image().toRecords());
         records.removeIf(

@@ -108,6 +108,33 @@ final class PointerRecoveryTest {
     }
 
     @Test
+    void aLostManifestDoesNotTakeThePointerBack() {
+        broker.store.refuses = call -> call.startsWith("delete");
+        assertThat(broker.deleteRecords(50).code()).isEqualTo(ErrorCode.NONE);
+        old = broker.image();
+        broker.store.objects.remove(broker.pointer().manifestKey());
+
+        assertThat(recovered()).isEqualTo(broker.pointer());
+
+        broker.continueWith(recovery().image().toRecords());
+        broker.pass(30_000);
+        assertThat(broker.offset(new Position.Earliest())).isEqualTo(50);
+        assertThat(broker.readFrom(50)).isEqualTo(range(50, 120));
+    }
+
+    @Test
+    void aTopicThatIsHalfPurgedIsNoObstacle() {
+        broker.store.refuses = call -> call.startsWith("delete");
+        broker.deleteTopic();
+        broker.pass(30_000);
+        old = broker.image();
+        assertThat(old.remote().deletedTopics().get(ORDERS.topic()).isPurging()).isTrue();
+        broker.store.objects.keySet().removeIf(key -> key.endsWith(".manifest"));
+
+        assertThat(recovery().movedCount()).isZero();
+    }
+
+    @Test
     void aStoreThatIsDownOrWrongOrUnreadableIsRefused() {
         broker.assertSwept();
         broker.store.refuses = call -> call.startsWith("get");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,14 @@ final class DirectoryStoreTest extends ObjectStoreContract {
         assertThatThrownBy(() -> store.get("a")).hasMessageContaining("remote.storage.url does not exist");
         assertThatThrownBy(() -> store.put("a", List.of())).hasMessageContaining("remote.storage.url does not exist");
         assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
+    void otherUsersCannotReadAnObject() throws IOException, StoreException {
+        store().put("hashes.backup", List.of());
+
+        assertThat(Files.getPosixFilePermissions(root.resolve("hashes.backup")))
+                .doesNotContain(PosixFilePermission.OTHERS_READ);
     }
 
     @Test
