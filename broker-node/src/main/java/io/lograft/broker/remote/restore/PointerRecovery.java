@@ -74,7 +74,8 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
     }
 
     private static boolean isPurging(ClusterImage old, PartitionId id) {
-        return old.remote().deletedTopics().containsKey(id.topic()) && !old.remote().isRestorable(id.topic());
+        return old.remote().deletedTopics().containsKey(id.topic())
+                && !old.remote().isRestorable(id.topic());
     }
 
     /** Objects whose manifest is lost would be swept, though they may be the only copy of their records. */

@@ -84,7 +84,8 @@ public final class TakenOverKeys {
         if (ClusterBackup.versions(context.bucket(), clusterId).isEmpty()) {
             return false;
         }
-        ClusterImage saved = ClusterBackup.read(context.bucket(), clusterId).metadata().image();
+        ClusterImage saved =
+                ClusterBackup.read(context.bucket(), clusterId).metadata().image();
         return !saved.remote().takenOver().isEmpty();
     }
 
