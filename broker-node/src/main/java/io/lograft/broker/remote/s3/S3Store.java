@@ -29,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Keeps objects in a bucket of S3. Each is written by one plain PUT, so no multipart upload can be left over.
@@ -162,9 +163,10 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public List<Listed> list(String prefix, String afterKey) throws StoreException {
+        String folder = name(prefix);
         ListObjectsV2Request.Builder request = ListObjectsV2Request.builder()
                 .bucket(bucket.name())
-                .prefix(name(prefix))
+                .prefix(folder)
                 .startAfter(afterKey.isEmpty() ? null : bucket.prefix() + afterKey)
                 .maxKeys(KEYS_MAX);
         String subject = prefix.isEmpty() ? "the objects" : prefix;
@@ -176,7 +178,8 @@ public final class S3Store implements ObjectStore {
                     0,
                     options -> s3.listObjectsV2(
                             request.overrideConfiguration(options).build()));
-            if (page.isTruncated() == null) {
+            // Callers delete what is listed, so a proxy that drops the prefix would cost other topics their objects.
+            if (page.isTruncated() == null || !page.contents().stream().allMatch(object -> isIn(folder, object))) {
                 throw unavailable(Action.LIST, subject, S3Failures.NOT_S3);
             }
             List<Listed> found = objectsOf(page);
@@ -191,11 +194,16 @@ public final class S3Store implements ObjectStore {
         }
     }
 
+    private static boolean isIn(String folder, S3Object object) {
+        return object.key() != null
+                && object.key().startsWith(folder)
+                && (object.size() != null || object.key().endsWith("/"));
+    }
+
     /** Without the empty objects by which consoles and some stores mark folders. */
     private List<Listed> objectsOf(ListObjectsV2Response page) {
         return page.contents().stream()
-                .filter(object -> object.key().startsWith(bucket.prefix())
-                        && !object.key().endsWith("/"))
+                .filter(object -> !object.key().endsWith("/"))
                 .map(object -> new Listed(object.key().substring(bucket.prefix().length()), object.size()))
                 .toList();
     }

@@ -119,6 +119,23 @@ final class S3StoreTest {
         assertThat(stub.requests.get(2).line()).contains("continuation-token=two");
     }
 
+    @Test
+    void aListingWithOtherKeysThanThoseAskedForFails() {
+        ObjectStore store = store();
+        for (String wrong : List.of(
+                entry("logs/other/a"),
+                entry("elsewhere/t/a"),
+                "<Contents><Key>logs/t/b</Key></Contents>",
+                "<Contents><Size>3</Size></Contents>")) {
+            stub.answers(200, page(false, entry("logs/t/a") + wrong));
+
+            assertThatThrownBy(() -> store.list("t/", ""))
+                    .as(wrong)
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("check remote.storage.endpoint");
+        }
+    }
+
     private static String page(boolean isTruncated, String content) {
         return "<ListBucketResult><IsTruncated>" + isTruncated + "</IsTruncated>" + content + "</ListBucketResult>";
     }
