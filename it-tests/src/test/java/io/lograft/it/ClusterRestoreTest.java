@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A secure cluster loses a topic, and then all its disks, and comes back from its bucket as docs/operations/backup.md says. */
+@Tag("storage")
 class ClusterRestoreTest {
     private static final String UPLOADS = " -c remote.storage.enable=true -c remote.upload.interval.ms=1000";
 
@@ -63,7 +64,7 @@ class ClusterRestoreTest {
     }
 
     @Test
-    @Tag("operations")
+    @Tag("quick")
     void aDeletedTopicAndALostClusterComeBack() throws Exception {
         Path alice = directory.resolve("alice");
         operator.runs("security user add alice --generate --out " + alice);
@@ -135,7 +136,11 @@ class ClusterRestoreTest {
         assertThat(operator.tries("cluster restore --from file://" + directory).err())
                 .contains("must be this cluster's remote.storage.url");
         assertThat(operator.runs(restore))
-                .contains("4 topics, 1 user", "1 group, 1 queue", "and so empty: last, scratch", "nothing was changed")
+                .contains(
+                        "5 topics, 1 user",
+                        "1 group, 1 queue",
+                        "and so empty: dlq.jobs, last, scratch",
+                        "nothing was changed")
                 .containsPattern("orders +2 +0 +3 +\\d+ +\\d+ (s|min) ago");
         assertThat(operator.runs("topic list")).doesNotContain("orders");
 
@@ -152,7 +157,6 @@ class ClusterRestoreTest {
     }
 
     @Test
-    @Tag("operations")
     void olderMetadataKeepTheUploadsSince() throws Exception {
         String backup = directory.resolve("metadata.backup").toString();
         write("orders", 0, 20);
