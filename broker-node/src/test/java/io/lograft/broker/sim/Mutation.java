@@ -16,7 +16,7 @@ enum Mutation {
     /** What fsync is called for stays in the page cache. */
     FSYNC_SKIPPED(Invariant.P3, 150),
     /** New names of files are not made durable. */
-    DIRECTORY_SYNC_SKIPPED(Invariant.P3, 10),
+    DIRECTORY_SYNC_SKIPPED(Invariant.R6, 10),
     /** After a power cut a broker takes its logs for cleanly closed. */
     RECOVERY_SKIPPED(Invariant.P3, 20),
     /** A follower keeps what it was told to truncate, and takes that for the leader's batches. */
@@ -82,7 +82,7 @@ enum Mutation {
     /** Where nobody in sync lives, whoever does live leads. */
     ELIGIBLE_SET_IGNORED(Invariant.P1, 100),
     /** A broker that comes back on an empty disk does not say that its replicas are lost. */
-    LOST_REPLICAS_NOT_TOLD(Invariant.R8, 150),
+    LOST_REPLICAS_NOT_TOLD(Invariant.P1, 20),
     /** A broker on an empty disk records its registration there before it has told what is lost. */
     REGISTRATION_RECORDED_TOO_EARLY(Invariant.P3, 1_500),
     /** A broker that comes back on an old copy of its disk does not notice. */
