@@ -28,8 +28,8 @@ class ProcessStateTest {
     @Test
     void whoeverNobodyHasAskedForYetHasEnded() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/stat")), "only Linux tells");
-        // The first command ends, and the program that takes the shell's place never asks for it.
-        Process parent = new ProcessBuilder("sh", "-c", "sleep 0 & echo $!; exec sleep 60").start();
+        // The program that takes the shell's place never asks for the first command. The shell itself would.
+        Process parent = new ProcessBuilder("sh", "-c", "sleep 60 & echo $!; exec sleep 60").start();
         try {
             long pid;
             try (BufferedReader out = parent.inputReader(StandardCharsets.US_ASCII)) {
@@ -37,6 +37,10 @@ class ProcessStateTest {
             }
             ProcessHandle child = ProcessHandle.of(pid).orElseThrow();
             ProcessMark mark = ProcessMark.of(child);
+            while (!Files.readString(Path.of("/proc/" + parent.pid() + "/comm")).equals("sleep\n")) {
+                Thread.onSpinWait();
+            }
+            child.destroyForcibly();
             while (ProcessState.of(child) != ProcessState.ENDED) {
                 Thread.onSpinWait();
             }
