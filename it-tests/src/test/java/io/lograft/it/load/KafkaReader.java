@@ -3,7 +3,7 @@ package io.lograft.it.load;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -26,7 +26,7 @@ final class KafkaReader implements ConsumerRebalanceListener {
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Ledger ledger;
     private final Consumer<Throwable> broken;
-    private final Map<TopicPartition, Long> next = new HashMap<>();
+    private final Map<TopicPartition, Long> next = new ConcurrentHashMap<>();
     private final Thread thread = new Thread(this::run, "kafka-reader");
 
     private KafkaReader(Map<String, Object> settings, Ledger ledger, Consumer<Throwable> broken) {
@@ -83,6 +83,12 @@ final class KafkaReader implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
         next.keySet().removeAll(partitions);
+    }
+
+    /** The next offset of each partition that it has read from since that was assigned. */
+    @Override
+    public String toString() {
+        return next.toString();
     }
 
     void close() {
