@@ -107,7 +107,7 @@ test("a group's offsets are reset and deleted, and then the group", async () => 
   await begin(address, `Delete group ${group}`, "delete-group", { group });
   await submit();
   await row("billing");
-  assert.deepEqual(await boss.column(1), ["billing"]);
+  assert.deepEqual(await boss.column(1), ["billing", "invoicing"]);
 });
 
 test("a user is created, and gets a role, a password and a block", async () => {
