@@ -141,8 +141,9 @@ test("an ACL is created and deleted", async () => {
   const acl = { principal: USER, permission: "deny", operation: "write", resource: `group:${MARKUP}*` };
   await begin("acls", "Create ACL", "create-acl", acl);
   await refused({ ...acl, resource: `${MARKUP}:x` }, "is not a valid type of resource");
-  await submit({ ...acl, host: MARKUP });
-  await row(`User:${USER} deny write group:${MARKUP}* ${MARKUP}`);
+  await refused({ ...acl, host: MARKUP }, "is not an IP address");
+  await submit({ ...acl, host: "127.0.0.9" });
+  await row(`User:${USER} deny write group:${MARKUP}* 127.0.0.9`);
   const title = `Delete ACL: deny User:${USER} to write group:${MARKUP}*`;
   await begin("acls", title, "delete-acl", { id: await idOf("acls", "deny") });
   await submit();
