@@ -123,7 +123,9 @@ public final class KafkaLoad implements AutoCloseable {
         while (ledger.seenCount() < count) {
             check();
             assertThat(System.nanoTime())
-                    .as("Kafka's consumers have read %d of %d records, and stand at %s", ledger.seenCount(), count, readers)
+                    .as(
+                            "Kafka's consumers have read %d of %d records, and stand at %s",
+                            ledger.seenCount(), count, readers)
                     .isLessThan(deadline);
             LockSupport.parkNanos(WAIT_NS);
         }
