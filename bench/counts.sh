@@ -33,12 +33,6 @@ context_switches() {
     | awk '/ctxt_switches/ { sum += $2 } END { printf "%d\n", sum }'
 }
 
-cpu_microseconds() {
-  local pid
-  for pid in $brokers_pids; do sed 's/.*) //' "/proc/$pid/stat"; done \
-    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d\n", ticks * 1e6 / hz }'
-}
-
 # Writes and flushes of the cache, by all processes. It is 0 for a file system without a block device.
 disk_requests() {
   local counts
@@ -47,7 +41,8 @@ disk_requests() {
 }
 
 counters() {
-  echo "$(metric lograft_commit_seconds_count) $(metric lograft_flush_seconds_count) $(context_switches) $(cpu_microseconds)" \
+  # shellcheck disable=SC2086  # a word for each process
+  echo "$(metric lograft_commit_seconds_count) $(metric lograft_flush_seconds_count) $(context_switches) $(cpu_ms $brokers_pids)" \
     "$(disk_requests) $(now_ms)"
 }
 
@@ -85,8 +80,8 @@ measure() {
   [[ -z $calls ]] || row Lograft "$what" "system calls a batch" "$(ratio "$calls" $((1000 * batches / ms)))"
   row Lograft "$what" "fsyncs a batch" "$(ratio $((after[1] - before[1])) "$batches")"
   ((after[4] == 0)) || row Lograft "$what" "disk requests a batch" "$(ratio $((after[4] - before[4])) "$batches")"
-  row Lograft "$what" "CPU µs a batch" $(((after[3] - before[3]) / batches))
-  row Lograft "$what" "brokers' cores" "$(ratio $((after[3] - before[3])) $((1000 * ms)))"
+  row Lograft "$what" "CPU µs a batch" $((1000 * (after[3] - before[3]) / batches))
+  row Lograft "$what" "brokers' cores" "$(ratio $((after[3] - before[3])) "$ms")"
   row Lograft "$what" "p50 ms" "$(json_number p50 "$json")"
   row Lograft "$what" "p99 ms" "$(json_number p99 "$json")"
 }
