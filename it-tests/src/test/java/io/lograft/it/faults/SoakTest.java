@@ -32,6 +32,8 @@ class SoakTest {
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);
     private static final int RATE = Integer.getInteger("soak.rate", 3_000);
     private static final Duration HEALING_MAX = Duration.ofMinutes(5);
+    /** Shorter than {@code metadata.max.age.ms}, after which a consumer would look around by itself. */
+    private static final Duration READING_MAX = Duration.ofMinutes(3);
 
     @RegisterExtension
     final ClusterProcesses brokers =
@@ -56,7 +58,7 @@ class SoakTest {
                     NamedLoad named = NamedLoad.start(cluster, seed);
                     KafkaLoad kafka = KafkaLoad.start(cluster, brokers.kafkaBootstrap())) {
                 load.awaitAcknowledged(1_000, HEALING_MAX);
-                suffer(cluster, load, new Random(seed), summary);
+                suffer(cluster, load, kafka, new Random(seed), summary);
                 load.finish(Duration.ofMinutes(10));
                 named.finish(HEALING_MAX);
                 Audit.Report report = load.auditWithFailures(cluster);
@@ -75,7 +77,7 @@ class SoakTest {
         System.out.println(others + SoakSummary.VERIFIED);
     }
 
-    private void suffer(Lograft cluster, RecordLoad load, Random random, SoakSummary summary) {
+    private void suffer(Lograft cluster, RecordLoad load, KafkaLoad kafka, Random random, SoakSummary summary) {
         Faults faults = new Faults(brokers, cluster, random);
         long end = System.nanoTime() + TIME.toNanos();
         boolean isWhole = true;
@@ -94,6 +96,7 @@ class SoakTest {
                 load.awaitAcknowledged(load.acknowledgedCount() + 200, HEALING_MAX);
                 Faults.awaitHealth(cluster, HEALING_MAX);
                 summary.healed(kind, isWhole, load.longestPause(), Duration.ofNanos(System.nanoTime() - ended));
+                kafka.awaitReaders(READING_MAX);
             }
             isWhole = !isHasty;
             load.check();

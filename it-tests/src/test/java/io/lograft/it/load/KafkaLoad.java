@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.it.CommittedEnds;
+import io.lograft.it.Eventually;
 import io.lograft.it.ReplicatedTopics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ public final class KafkaLoad implements AutoCloseable {
     private static final int PRODUCERS = 2;
     private static final int READERS = 2;
     private static final int RECORDS_PER_SECOND = 500;
-    private static final long WAIT_NS = 10_000_000;
     /** Faults are shorter, so no record may fail. */
     private static final int TIMEOUT_MS = 600_000;
 
@@ -112,6 +112,15 @@ public final class KafkaLoad implements AutoCloseable {
         }
     }
 
+    /** Waits until the group has read all that is committed now. A later fault could free a consumer that is stuck. */
+    public void awaitReaders(Duration timeout) {
+        Map<Integer, Long> ends = CommittedEnds.of(cluster, TOPIC);
+        Eventually.holds(timeout, () -> "Kafka's consumers read up to " + ends + ", but stand at " + readers, () -> {
+            check();
+            return ledger.isSeenUpTo(ends);
+        });
+    }
+
     /** Ends the writing, waits until the group has read all, and looks for what is lost, doubled or out of order. */
     public Audit.Report finish(Duration timeout) {
         isEnding = true;
@@ -119,16 +128,10 @@ public final class KafkaLoad implements AutoCloseable {
         for (Thread writer : writers) {
             join(writer, deadline);
         }
-        long count = CommittedEnds.total(cluster, TOPIC);
-        while (ledger.seenCount() < count) {
-            check();
-            assertThat(System.nanoTime())
-                    .as(
-                            "Kafka's consumers have read %d of %d records, and stand at %s",
-                            ledger.seenCount(), count, readers)
-                    .isLessThan(deadline);
-            LockSupport.parkNanos(WAIT_NS);
-        }
+        awaitReaders(timeout);
+        assertThat(ledger.seenCount())
+                .as("records that Kafka's consumers have read")
+                .isEqualTo(CommittedEnds.total(cluster, TOPIC));
         Audit.Report report = Audit.run(cluster, TOPIC, ledger);
         report.assertClean();
         assertThat(report.failed())

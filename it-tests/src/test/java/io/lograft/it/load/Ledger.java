@@ -2,6 +2,7 @@ package io.lograft.it.load;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What is known of every record: whether it was acknowledged, where, and where a consumer saw it. Also the times between
@@ -22,6 +23,9 @@ final class Ledger {
     private final List<long[]> acknowledgedAt = new ArrayList<>();
 
     private final List<long[]> seenAt = new ArrayList<>();
+    /** For each partition, the offset after the last one that a consumer saw. */
+    private final long[] seenEnds;
+
     private final AckPauses pauses;
     private int end;
     private volatile long acknowledgedCount;
@@ -30,6 +34,7 @@ final class Ledger {
     private String firstFailure = "none";
 
     Ledger(int partitions) {
+        seenEnds = new long[partitions];
         pauses = new AckPauses(partitions, System.nanoTime());
     }
 
@@ -39,7 +44,15 @@ final class Ledger {
     }
 
     static String text(long place) {
-        return place < 0 ? "nowhere" : (place >>> 48) + "@" + (place & 0xFFFF_FFFF_FFFFL);
+        return place < 0 ? "nowhere" : partitionOf(place) + "@" + offsetOf(place);
+    }
+
+    private static int partitionOf(long place) {
+        return (int) (place >>> 48);
+    }
+
+    private static long offsetOf(long place) {
+        return place & 0xFFFF_FFFF_FFFFL;
     }
 
     synchronized void sending(int number) {
@@ -82,7 +95,13 @@ final class Ledger {
         }
         seenCount += before < 0 ? 1 : 0;
         places[number & CHUNK - 1] = place + 1;
+        seenEnds[partitionOf(place)] = Math.max(seenEnds[partitionOf(place)], offsetOf(place) + 1);
         return null;
+    }
+
+    /** True if consumers have got as far as these offsets, by partition. */
+    synchronized boolean isSeenUpTo(Map<Integer, Long> ends) {
+        return ends.entrySet().stream().allMatch(end -> seenEnds[end.getKey()] >= end.getValue());
     }
 
     /** Numbers below this one were sent, but for a few at the end where producers differ. */

@@ -39,9 +39,17 @@ public final class IncrementalFetch {
     private int id = NO_SESSION;
     private int epoch;
     private boolean isIncremental;
+    /** Of the request that began the session. */
+    private Naming naming;
 
     IncrementalFetch(int partitionsMax) {
         this.partitionsMax = partitionsMax;
+    }
+
+    /** How a request and its answer name topics, which depends on their version. */
+    public enum Naming {
+        NAMES,
+        IDS
     }
 
     /** A partition as the client names it: by the name of the topic or, in newer versions, by its id. */
@@ -79,7 +87,7 @@ public final class IncrementalFetch {
     }
 
     /** Takes a request into the session; anything but NONE refuses it. */
-    public Errors begin(FetchRequestData request) {
+    public Errors begin(FetchRequestData request, Naming requestNaming) {
         isIncremental = request.sessionEpoch() != FIRST_EPOCH && request.sessionEpoch() != LAST_EPOCH;
         if (!isIncremental) {
             readings.clear();
@@ -87,6 +95,7 @@ public final class IncrementalFetch {
             if (request.sessionEpoch() == FIRST_EPOCH && count(request) <= partitionsMax && !hasOverlongName(request)) {
                 id = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
                 epoch = 1;
+                naming = requestNaming;
                 add(request.topics());
             }
             return Errors.NONE;
@@ -96,6 +105,10 @@ public final class IncrementalFetch {
         }
         if (request.sessionEpoch() != epoch) {
             return Errors.INVALID_FETCH_SESSION_EPOCH;
+        }
+        if (requestNaming != naming) {
+            // The answer could not name the session's partitions. Java's consumer would drop their records silently.
+            return Errors.FETCH_SESSION_TOPIC_ID_ERROR;
         }
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
         for (ForgottenTopic topic : request.forgottenTopicsData()) {

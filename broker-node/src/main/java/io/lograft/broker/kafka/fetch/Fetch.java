@@ -8,6 +8,7 @@ import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.IncrementalFetch;
+import io.lograft.broker.kafka.connection.IncrementalFetch.Naming;
 import io.lograft.broker.kafka.connection.LogSlices;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
@@ -103,7 +104,7 @@ final class Fetch {
 
     void begin() {
         call.over().thenRun(() -> loop.execute(this::release));
-        Errors refusal = session.begin(request);
+        Errors refusal = session.begin(request, call.version() >= TOPIC_IDS ? Naming.IDS : Naming.NAMES);
         if (refusal != Errors.NONE) {
             call.answer(response.setErrorCode(refusal.code()));
             return;

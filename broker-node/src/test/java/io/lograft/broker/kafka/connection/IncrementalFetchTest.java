@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
+import io.lograft.broker.kafka.connection.IncrementalFetch.Naming;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Arrays;
@@ -63,7 +64,7 @@ final class IncrementalFetchTest {
     }
 
     private static boolean isTold(IncrementalFetch session, int id, int epoch, long lastStableOffset) {
-        assertThat(session.begin(request(id, epoch))).isEqualTo(Errors.NONE);
+        assertThat(session.begin(request(id, epoch), Naming.IDS)).isEqualTo(Errors.NONE);
         FetchableTopicResponse topic = new FetchableTopicResponse().setTopicId(TOPIC);
         topic.partitions()
                 .add(new PartitionData()
@@ -101,11 +102,11 @@ final class IncrementalFetchTest {
         int id = begin(session, 0, 0, at(0, 0), at(1, 0));
         assertThat(id).isPositive();
         assertThat(begin(session, id, 1, at(0, 1), at(1, 1))).isEqualTo(id);
-        assertThat(session.begin(request(id, 2, at(2, 0)))).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
+        assertThat(session.begin(request(id, 2, at(2, 0)), Naming.IDS)).isEqualTo(Errors.FETCH_SESSION_ID_NOT_FOUND);
     }
 
     private static int begin(IncrementalFetch session, int id, int epoch, FetchRequestData... partitions) {
-        assertThat(session.begin(request(id, epoch, partitions))).isEqualTo(Errors.NONE);
+        assertThat(session.begin(request(id, epoch, partitions), Naming.IDS)).isEqualTo(Errors.NONE);
         FetchResponseData response = new FetchResponseData();
         session.end(response);
         return response.sessionId();
