@@ -96,6 +96,13 @@ cpu_ms() {
     | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d\n", ticks * 1000 / hz }'
 }
 
+# metric NAME: the sum of a metric without labels over the three.
+metric() {
+  local broker
+  for broker in 0 1 2; do curl -fsS "http://127.0.0.1:$((port + 10 * broker + 2))/metrics"; done \
+    | awk -v name="$1" '$1 == name { sum += $2 } END { printf "%.0f\n", sum }'
+}
+
 # forget_cached DIRECTORY: drops its files from the page cache. Files may be deleted meanwhile.
 forget_cached() {
   sync

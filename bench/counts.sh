@@ -19,13 +19,6 @@ rate=${RATE:-2000} window=${WINDOW:-8}
 # The load runs so long before and after the window, which keeps the client's start and end out of it.
 readonly margin=3
 
-# metric NAME: its sum over the brokers.
-metric() {
-  local broker
-  for broker in 0 1 2; do curl -fsS "http://127.0.0.1:$((port + 10 * broker + 2))/metrics"; done \
-    | awk -v name="$1" '$1 == name { sum += $2 } END { printf "%d\n", sum }'
-}
-
 # Threads that have ended are missing from /proc, but those on a batch's way live through a window.
 context_switches() {
   local pid

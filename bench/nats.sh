@@ -19,8 +19,7 @@ nats_can_run() {
   return 1
 }
 
-# start_nats SYSTEM: three new servers on loopback. They start in turn, because servers that dial each other at the same moment can
-# leave one of them outside the cluster.
+# start_nats SYSTEM: three new servers on loopback.
 start_nats() {
   local port id own=$nats_home/data/$1 always='' started=() addresses=()
   [[ $1 != NATS-fsync ]] || always='sync_interval: always'
@@ -34,6 +33,7 @@ start_nats() {
     cat > "$own/$id.conf" << END
 server_name: server-$id
 listen: 127.0.0.1:$((port + id))
+http: 127.0.0.1:$((port + 20 + id))
 jetstream {
   store_dir: "$own/$id"
   $always
@@ -46,17 +46,19 @@ cluster {
 END
     "$nats_server" --config "$own/$id.conf" > "$nats_home/$1-$id.log" 2>&1 < /dev/null &
     started+=($!) nats_pids+=($!) addresses+=("127.0.0.1:$((port + id))")
-    await_nats "$1" "$id" 'Server is ready'
   done
-  for id in 1 2 3; do await_nats "$1" "$id" 'new .*metadata leader'; done
+  for id in 1 2 3; do await_nats "$1" "$id" $((port + 20 + id)); done
   address[$1]=$(IFS=,; echo "${addresses[*]}") pids[$1]=${started[*]} directory[$1]=$own
+  # A cluster that cannot place three replicas ends the benchmark now, and not after the warm-up.
+  system=$1 topic=probe partitions=1 nats_tool create 3
+  system=$1 topic=probe partitions=1 nats_tool delete
   note "3 servers of $1 have started ($("$nats_server" --version))"
 }
 
-# await_nats SYSTEM ID PATTERN: waits a minute at most for this line in a server's log.
+# await_nats SYSTEM ID HTTP_PORT: waits a minute at most until the server has caught up with the cluster's metadata.
 await_nats() {
   for _ in {1..300}; do
-    if grep -qs "$3" "$nats_home/$1-$2.log"; then return 0; fi
+    if curl -fs -o /dev/null "http://127.0.0.1:$3/healthz"; then return 0; fi
     sleep 0.2
   done
   note "error: server $2 of $1 has not joined its cluster; see $nats_home/$1-$2.log"
@@ -73,7 +75,8 @@ stop_nats() {
 
 # nats_tool ACTION ARGUMENT…: with the heap of Kafka's tools.
 nats_tool() {
-  "$java" -Xmx512m -cp "$peer_classes:$nats_client" NatsLoad "${address[$system]}" "$topic" "$partitions" "$@" 2>> "$dir/tools.log"
+  "$java" -Xmx512m -cp "$peer_classes:$nats_client" NatsLoad "${address[$system]}" "$topic" "$partitions" "$@" 2>> "$dir/tools.log" \
+    || { note "error: $system: $1 failed; see $dir/tools.log"; return 1; }
 }
 
 nats_write() { paced_write nats_tool write; }

@@ -63,9 +63,8 @@ stop_all() {
 }
 
 brokers_cpu_seconds() {
-  local pid
-  for pid in ${pids[$system]}; do sed 's/.*) //' "/proc/$pid/stat"; done \
-    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { print ticks / hz }'
+  # shellcheck disable=SC2086  # a word for each process
+  cpu_ms ${pids[$system]} | awk '{ printf "%.2f\n", $1 / 1000 }'
 }
 
 # run_on CORES: for the brokers, and for the clients that are started from now on.

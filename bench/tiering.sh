@@ -32,12 +32,6 @@ total() {
     | awk -F: '{ sum += $2 } END { printf "%.0f\n", sum }'
 }
 
-downloaded_bytes() {
-  local i
-  for i in 2 12 22; do curl -fsS "http://127.0.0.1:$((port + i))/metrics"; done \
-    | awk '/^lograft_remote_downloaded_bytes/ { sum += $2 } END { printf "%.0f\n", sum }'
-}
-
 # await_total FIELD TOPIC LEAST
 await_total() {
   local from=$SECONDS
@@ -71,9 +65,9 @@ write_and_read() {
     await_total localStart "$topic" "$records"
   fi
   forget_cached "$work"
-  before=$(downloaded_bytes)
+  before=$(metric lograft_remote_downloaded_bytes)
   rate[$kind]=$(perf consume "$topic" "$records")
-  [[ $kind == local ]] || downloads=$(calculate "($(downloaded_bytes) - $before) / $(total remoteBytes "$topic")")
+  [[ $kind == local ]] || downloads=$(calculate "($(metric lograft_remote_downloaded_bytes) - $before) / $(total remoteBytes "$topic")")
   lograft topic delete "$topic" > /dev/null
 }
 
