@@ -64,7 +64,7 @@ final class CheckStorageCommand extends ClusterVerb {
         if (failed.isEmpty()) {
             return "no broker is live";
         }
-        return "the check failed at " + failed.size() + " of " + check.brokers().size() + " brokers; broker "
-                + failed.getFirst().id() + ": " + failed.getFirst().failure().orElseThrow();
+        return "the check failed at " + failed.size() + " of " + check.brokers().size() + " brokers: "
+                + failed.getFirst().failure().orElseThrow();
     }
 }
