@@ -111,7 +111,6 @@ public final class KafkaService {
             LocalReplicas replicas,
             ProduceIntake.Environment intakes,
             ProduceLimits limits,
-            ConnectionSetup.Gather gather,
             ProducerIds producerIds,
             PartitionReader reader,
             LeaderOffsets offsets,
@@ -143,7 +142,7 @@ public final class KafkaService {
     /** With so much memory for requests, and for fetched records. */
     public KafkaService(Parts parts, EventLoopGroup readers, long requestBytes, long fetchBytes) {
         this.security = parts.security();
-        this.connections = new ConnectionSetup(requestBytes, security.logins(), security.tls(), parts.gather());
+        this.connections = new ConnectionSetup(requestBytes, security.logins(), security.tls());
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
         TopicCreation creation = new TopicCreation(

@@ -14,7 +14,6 @@ import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.consumer.ConsumerGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.share.ShareGroup;
-import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.service.AccessChanges;
@@ -52,7 +51,6 @@ import io.lograft.model.SettingValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +145,6 @@ public final class ServedBroker implements AutoCloseable {
                         new LocalReplicas(broker.registry(), this::leadership),
                         new ProduceIntake.Environment(broker.registry(), this::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
-                        new ConnectionSetup.Gather(Duration.ZERO, () -> false),
                         () -> CompletableFuture.completedFuture(7L),
                         broker.reader(new Cluster(), source),
                         new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),

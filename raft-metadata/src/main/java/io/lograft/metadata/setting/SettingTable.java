@@ -132,9 +132,7 @@ public final class SettingTable {
 
     public static final Setting<Duration> GATHER_MAX = broker(NETWORK, "kafka.produce.gather.ms", millis(0, 1_000))
             .byDefault(50)
-            .described("The longest time that a large produce request of a Kafka client waits for the next ones,"
-                    + " so that they share an fsync. A request waits only while the cores are more than 70"
-                    + " percent busy. 0 turns this off.");
+            .described("It has no effect, and is accepted so that files for version 0.2.0 keep working.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = broker(NETWORK, "max.connections", intsFrom(0))
             .described("How many connections clients may have to the gRPC and Kafka listeners together. Connections of"

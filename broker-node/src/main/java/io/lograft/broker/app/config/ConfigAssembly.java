@@ -128,11 +128,7 @@ final class ConfigAssembly {
                 SettingTable.LISTENER_NAMES,
                 "another name for each kafka:// listener, which are " + addresses.size());
         return new KafkaConfig(
-                listeners,
-                names,
-                values.isChosen(ConfigKeys.LISTENERS),
-                values.value(SettingTable.CREATES_TOPICS),
-                values.value(SettingTable.GATHER_MAX));
+                listeners, names, values.isChosen(ConfigKeys.LISTENERS), values.value(SettingTable.CREATES_TOPICS));
     }
 
     private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {

@@ -1,6 +1,5 @@
 package io.lograft.broker.app.config;
 
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -11,12 +10,10 @@ import java.util.List;
  * @param isAsked false where no listener is configured: then a port that is taken does not keep the broker from
  *     starting
  * @param createsTopics a topic is made when a client wants to use it
- * @param gatherMax how long a produce request may wait for the next ones while the cores are busy
  */
-public record KafkaConfig(
-        List<Listener> listeners, List<String> names, boolean isAsked, boolean createsTopics, Duration gatherMax) {
+public record KafkaConfig(List<Listener> listeners, List<String> names, boolean isAsked, boolean createsTopics) {
     /** A broker that speaks no such protocol. */
-    public static final KafkaConfig NONE = new KafkaConfig(List.of(), List.of(), true, false, Duration.ZERO);
+    public static final KafkaConfig NONE = new KafkaConfig(List.of(), List.of(), true, false);
 
     public KafkaConfig {
         listeners = List.copyOf(listeners);

@@ -4,7 +4,6 @@ import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaConfig;
-import io.lograft.broker.app.process.CoreLoad;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
@@ -13,7 +12,6 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.kafka.KafkaListener;
 import io.lograft.broker.kafka.KafkaService;
-import io.lograft.broker.kafka.connection.ConnectionSetup;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.transport.GrpcTransport;
@@ -79,7 +77,6 @@ public final class KafkaEndpoints implements AutoCloseable {
                         services.replicas(),
                         services.intakes(),
                         services.limits(),
-                        new ConnectionSetup.Gather(kafka.gatherMax(), CoreLoad.ofThisMachine()::areBusy),
                         services.producerIds(),
                         services.reader(),
                         services.offsets(),

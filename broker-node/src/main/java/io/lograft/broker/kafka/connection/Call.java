@@ -38,7 +38,6 @@ public final class Call {
     private volatile boolean isReady;
     private ApiMessage answer;
     private Caller caller;
-    private long begunMs;
     private Consumer<ApiMessage> amendments = message -> {};
 
     /** A call's view of its connection. */
@@ -179,17 +178,8 @@ public final class Call {
         return frameBytes;
     }
 
-    /** The call's turn has come. Network loop only. */
-    public void begin(long nowMs) {
-        begunMs = nowMs;
-    }
-
     long arrivedNs() {
         return arrivedNs;
-    }
-
-    long begunMs() {
-        return begunMs;
     }
 
     public Connection connection() {

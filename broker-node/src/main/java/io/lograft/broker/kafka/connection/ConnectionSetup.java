@@ -3,9 +3,7 @@ package io.lograft.broker.kafka.connection;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.transport.BrokerTls;
 import io.netty.channel.Channel;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /** Sets up the connections of all listeners, which share the memory for requests. Safe for use by several threads. */
 public final class ConnectionSetup {
@@ -16,22 +14,13 @@ public final class ConnectionSetup {
     private final int frameBytesMax;
     private final Logins logins;
     private final Optional<BrokerTls> tls;
-    private final Gather gather;
 
-    /**
-     * When produce requests may wait for the next ones of their connection.
-     *
-     * @param waitMax zero for never
-     */
-    public record Gather(Duration waitMax, BooleanSupplier areCoresBusy) {}
-
-    public ConnectionSetup(long memoryBytes, Logins logins, Optional<BrokerTls> tls, Gather gather) {
+    public ConnectionSetup(long memoryBytes, Logins logins, Optional<BrokerTls> tls) {
         this.memory = new FrameMemory(memoryBytes);
         // That is an eighth of the heap.
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, memoryBytes / 8 * 5);
         this.logins = logins;
         this.tls = tls;
-        this.gather = gather;
     }
 
     /** Passes the requests of a new connection to the handler. The listeners are numbered from 0. */
@@ -40,7 +29,7 @@ public final class ConnectionSetup {
         FrameMemory.Frames frames = memory.open(signIn::tenant);
         FrameDecoder decoder =
                 new FrameDecoder(frames, () -> signIn.isAwaited() ? signIn.messageBytesMax() : frameBytesMax);
-        KafkaConnection calls = new KafkaConnection(handler, frames, decoder, listener, signIn, gather);
+        KafkaConnection calls = new KafkaConnection(handler, frames, decoder, listener, signIn);
         tls.ifPresent(
                 keys -> connection.pipeline().addLast(keys.forKafka(), new SignInWatch(calls, keys.certificates())));
         connection.pipeline().addLast(decoder, calls);

@@ -16,7 +16,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,8 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The calls of one connection. Clients expect their answers in the order of their requests, and most expect that one
  * request takes effect before the next; so a call begins when those before it are answered. Produced batches alone
- * overlap: they begin in their order, and many wait for the same fsync; on busy cores they wait for one another, too
- * ({@link Gathering}).
+ * overlap: they begin in their order, and many wait for the same fsync.
  *
  * <p>Owned by: the connection's network loop.
  */
@@ -47,7 +45,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private final FrameDecoder decoder;
     private final int listener;
     private final SignIn signIn;
-    private final Gathering gathering;
     private final KafkaUsage usage;
     private final ArrayDeque<Call> calls = new ArrayDeque<>();
     private final AtomicBoolean isWriteQueued = new AtomicBoolean();
@@ -67,17 +64,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     private ProduceIntake intake;
     private EventLoop fetchLoop;
-    /** Null while no request is held. */
-    private Future<?> gatherTimer;
 
     KafkaConnection(
-            RequestHandler handler,
-            FrameMemory.Frames memory,
-            FrameDecoder decoder,
-            int listener,
-            SignIn signIn,
-            ConnectionSetup.Gather gather) {
-        this.gathering = new Gathering(gather.waitMax().toMillis(), gather.areCoresBusy());
+            RequestHandler handler, FrameMemory.Frames memory, FrameDecoder decoder, int listener, SignIn signIn) {
         this.signIn = signIn;
         this.usage = new KafkaUsage(signIn);
         this.handler = handler;
@@ -182,39 +171,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
         callBytes += frameBytes;
         usage.arrived(calls.getLast());
-        gather(calls.getLast());
         holdBackOrRead();
         begin();
-    }
-
-    private void gather(Call newest) {
-        if (newest.api() == ApiKeys.PRODUCE) {
-            gathering.produceArrived(newest.frameBytes(), calls.size());
-        } else {
-            gathering.release();
-        }
-        if (gathering.heldCount() == 0) {
-            stopGatherTimer();
-        } else if (gatherTimer == null) {
-            gatherTimer = context.executor().schedule(this::gatherTimedOut, gathering.waitMs(), TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void gatherTimedOut() {
-        gatherTimer = null;
-        gathering.timedOut();
-        begin();
-    }
-
-    private void stopGatherTimer() {
-        if (gatherTimer != null) {
-            gatherTimer.cancel(false);
-            gatherTimer = null;
-        }
-    }
-
-    private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(context.executor().ticker().nanoTime());
     }
 
     private void holdBackOrRead() {
@@ -230,7 +188,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         try {
             for (Call next = nextToBegin(); next != null && !pausesFor(next); next = nextToBegin()) {
                 begun++;
-                next.begin(nowMs());
                 handler.handle(next);
             }
             hurryFetch();
@@ -283,7 +240,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     /** Null where the next one, if there is any, has to wait. */
     private Call nextToBegin() {
-        if (begun == calls.size() - gathering.heldCount() || !context.channel().isWritable()) {
+        if (begun == calls.size() || !context.channel().isWritable()) {
             return null;
         }
         Iterator<Call> inOrder = calls.iterator();
@@ -322,9 +279,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
                 call.over().complete(null);
             }
             usage.ended(call);
-            if (call.api() == ApiKeys.PRODUCE) {
-                gathering.answered(nowMs() - call.begunMs());
-            }
             // Only now: a call whose answer cannot be written ends with the connection.
             calls.removeFirst();
             begun--;
@@ -379,8 +333,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         calls.clear();
         begun = 0;
         quotaHold.releaseRoom();
-        gathering.release();
-        stopGatherTimer();
         try {
             unbegun.stream()
                     .filter(call -> !call.isTransactional() && !RequestCosts.isUnpaidWrite(call))

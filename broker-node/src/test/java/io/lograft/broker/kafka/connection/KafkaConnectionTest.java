@@ -15,7 +15,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -42,8 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class KafkaConnectionTest {
     private static final int FRAME_BYTES_MAX = 10_000;
     private static final int SMALL_SHARE_BYTES = 2_000;
-    private static final int GATHER_MS = 50;
-    private static final ConnectionSetup.Gather NEVER = new ConnectionSetup.Gather(Duration.ZERO, () -> true);
 
     private final List<Call> begun = new ArrayList<>();
     private final FrameMemory memory = new FrameMemory(8 * SMALL_SHARE_BYTES);
@@ -55,7 +52,7 @@ final class KafkaConnectionTest {
     private EmbeddedChannel connect(String user) {
         FrameMemory.Frames frames = framesOf(user);
         FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, anybody(), NEVER));
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, anybody()));
     }
 
     private FrameMemory.Frames framesOf(String user) {
@@ -93,10 +90,6 @@ final class KafkaConnectionTest {
     private static ByteBuf produce(int correlationId, int bytes) {
         ByteBuf padded = Unpooled.buffer(4 + bytes).writeBytes(produce(correlationId));
         return padded.setInt(0, bytes).writerIndex(padded.capacity());
-    }
-
-    private static ByteBuf bulk(int correlationId) {
-        return produce(correlationId, Gathering.BULK_BYTES_MIN);
     }
 
     /** Correlation ids of what has been sent to the client. */
@@ -275,7 +268,7 @@ final class KafkaConnectionTest {
 
     @Test
     void aProducerIsNotReadWhileManyOfItsBytesWait() {
-        EmbeddedChannel channel = connectWithPlenty(NEVER);
+        EmbeddedChannel channel = connectWithPlenty();
         while (channel.config().isAutoRead()) {
             channel.writeInbound(produce(begun.size(), 1 << 20));
         }
@@ -285,71 +278,20 @@ final class KafkaConnectionTest {
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
-    @Test
-    void gatheredRequestsBeginTogetherAndInTheirOrder() {
-        EmbeddedChannel channel = connectGathering();
-        channel.writeInbound(bulk(1), bulk(2), bulk(3));
-        assertThat(begun).isEmpty();
-        channel.writeInbound(bulk(4), bulk(5));
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2, 3, 4);
-
-        begun.forEach(call -> call.answer(new ProduceResponseData()));
-        assertThat(answered(channel)).containsExactly(1, 2, 3, 4);
-        assertThat(begun).as("an answer does not end the next wait").hasSize(4);
-    }
-
-    @Test
-    void theTimeOfAGroupCountsFromItsFirstRequest() {
-        EmbeddedChannel channel = connectGathering();
-        channel.writeInbound(bulk(1), bulk(2), bulk(3));
-        pass(channel, GATHER_MS - 1);
-        channel.writeInbound(bulk(4), bulk(5));
-        pass(channel, GATHER_MS - 1);
-        channel.writeInbound(bulk(6));
-        assertThat(begun).hasSize(4);
-        pass(channel, 1);
-        assertThat(begun).hasSize(6);
-    }
-
-    @Test
-    void aRequestOfAnotherKindEndsTheWait() {
-        EmbeddedChannel channel = connectGathering();
-        channel.writeInbound(bulk(1), heartbeat(2));
-        assertThat(begun).extracting(Call::correlationId).containsExactly(1);
-    }
-
     /** With acks=0 a producer closes right after its last request. */
     @Test
-    void heldRequestsOfAClientThatWentAreServedOnce() {
-        EmbeddedChannel channel = connectGathering();
-        channel.writeInbound(bulk(1), bulk(2));
+    void waitingRequestsOfAClientThatWentAreServedOnce() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(heartbeat(1), produce(2));
+        assertThat(begun).hasSize(1);
         channel.close();
-        pass(channel, GATHER_MS);
         assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
     }
 
-    /** A producer on busy cores that has shown that it sends on, and has all its answers, which were slow. */
-    private EmbeddedChannel connectGathering() {
-        EmbeddedChannel channel =
-                connectWithPlenty(new ConnectionSetup.Gather(Duration.ofMillis(GATHER_MS), () -> true));
-        channel.freezeTime();
-        channel.writeInbound(bulk(0), bulk(0), bulk(0), bulk(0));
-        pass(channel, 10 * GATHER_MS);
-        begun.forEach(call -> call.answer(new ProduceResponseData()));
-        assertThat(answered(channel)).hasSize(4);
-        begun.clear();
-        return channel;
-    }
-
-    private EmbeddedChannel connectWithPlenty(ConnectionSetup.Gather gather) {
+    private EmbeddedChannel connectWithPlenty() {
         FrameMemory.Frames plenty = new FrameMemory(1 << 30).open(() -> new Tenant("anybody"));
         FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody(), gather));
-    }
-
-    private static void pass(EmbeddedChannel channel, int ms) {
-        channel.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
-        channel.runPendingTasks();
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
     }
 
     private static SignIn anybody() {
@@ -367,7 +309,7 @@ final class KafkaConnectionTest {
         signIn.encrypted(Identity::anonymous);
         FrameMemory.Frames frames = framesOf("anybody");
         FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
-        channel.pipeline().addLast(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn, NEVER));
+        channel.pipeline().addLast(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn));
         channel.writeInbound(
                 request(ApiKeys.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequestData().setMechanism("PLAIN")));
         signIn.handshake(begun.getLast());
@@ -420,6 +362,6 @@ final class KafkaConnectionTest {
         FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
         SignIn signIn = new SignIn(
                 new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
-        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn, NEVER));
+        return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn));
     }
 }
