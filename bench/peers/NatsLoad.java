@@ -34,6 +34,9 @@ import java.util.stream.IntStream;
 final class NatsLoad {
     private static final int IN_FLIGHT_MAX = 4_000;
     private static final int PULL_RECORDS = 2_000;
+    /** With the default of 30 s, a consumer whose first pull gets no answer rests for longer than a whole test takes. */
+    private static final long PULL_MS = 4_000;
+
     private static final int CREATE_ATTEMPTS = 30;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -127,12 +130,13 @@ final class NatsLoad {
         for (String stream : streams) {
             leaders.add(leaderOf(stream));
         }
+        ConsumeOptions pulls = ConsumeOptions.builder().batchSize(PULL_RECORDS).expiresIn(PULL_MS).build();
         long startNs = System.nanoTime();
         for (int i = 0; i < streams.size(); i++) {
             leaders.get(i)
                     .getStreamContext(streams.get(i))
                     .createOrderedConsumer(new OrderedConsumerConfiguration())
-                    .consume(ConsumeOptions.builder().batchSize(PULL_RECORDS).build(), record -> missing.countDown());
+                    .consume(pulls, record -> missing.countDown());
         }
         missing.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         long records = count - missing.getCount();
