@@ -19,13 +19,29 @@ nats_can_run() {
   return 1
 }
 
-# start_nats SYSTEM: three new servers on loopback.
+# start_nats SYSTEM: three new servers on loopback. A new cluster of version 2.10 sometimes has "no suitable peers" for three replicas
+# for over a minute, although all servers are healthy. Such a cluster is replaced.
 start_nats() {
-  local port id own=$nats_home/data/$1 always='' started=() addresses=()
-  [[ $1 != NATS-fsync ]] || always='sync_interval: always'
   [[ -f $nats_client ]] || mvn -B -q -f "$home/bench/kafka/pom.xml" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
     "-Dartifact=io.nats:jnats:$nats_client_version" "-DoutputDirectory=$nats_home" >&2
   "$jdk/bin/javac" -d "$peer_classes" -cp "$nats_client" "$home"/bench/peers/{NatsLoad,PacedWrites}.java
+  for _ in {1..5}; do
+    start_nats_servers "$1"
+    if system=$1 topic=probe partitions=1 nats_tool create 3; then
+      system=$1 topic=probe partitions=1 nats_tool delete
+      note "3 servers of $1 have started ($("$nats_server" --version))"
+      return 0
+    fi
+    note "the servers of $1 are replaced"
+    # shellcheck disable=SC2086  # a word for each process
+    { kill ${pids[$1]}; wait ${pids[$1]}; } || true
+  done
+  return 1
+}
+
+start_nats_servers() {
+  local port id own=$nats_home/data/$1 always='' started=() addresses=()
+  [[ $1 != NATS-fsync ]] || always='sync_interval: always'
   find_ports
   rm -rf "$own" "$nats_home/$1"-?.log
   mkdir -p "$own"
@@ -49,10 +65,6 @@ END
   done
   for id in 1 2 3; do await_nats "$1" "$id" $((port + 20 + id)); done
   address[$1]=$(IFS=,; echo "${addresses[*]}") pids[$1]=${started[*]} directory[$1]=$own
-  # A cluster that cannot place three replicas ends the benchmark now, and not after the warm-up.
-  system=$1 topic=probe partitions=1 nats_tool create 3
-  system=$1 topic=probe partitions=1 nats_tool delete
-  note "3 servers of $1 have started ($("$nats_server" --version))"
 }
 
 # await_nats SYSTEM ID HTTP_PORT: waits a minute at most until the server has caught up with the cluster's metadata.

@@ -37,7 +37,7 @@ final class NatsLoad {
     /** With the default of 30 s, a consumer whose first pull gets no answer rests for longer than a whole test takes. */
     private static final long PULL_MS = 4_000;
 
-    private static final int CREATE_ATTEMPTS = 30;
+    private static final int CREATE_ATTEMPTS = 15;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final Map<String, Connection> servers = new HashMap<>();
