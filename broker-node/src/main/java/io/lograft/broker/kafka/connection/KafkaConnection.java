@@ -325,6 +325,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /**
      * The requests of a client that has gone are still served, such as to leave a group, and are not answered. Those of
      * a transaction are dropped: the producer sends them again, and a late copy could hit its next transaction.
+     * So are fetches, because the connection's session serves one at a time.
      */
     @Override
     public void channelInactive(ChannelHandlerContext inactive) {
@@ -336,6 +337,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         try {
             unbegun.stream()
                     .filter(call -> !call.isTransactional() && !RequestCosts.isUnpaidWrite(call))
+                    .filter(call -> call.api() != ApiKeys.FETCH)
                     .forEach(handler::handle);
         } catch (RuntimeException failed) {
             exceptionCaught(inactive, failed);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -286,6 +287,18 @@ final class KafkaConnectionTest {
         assertThat(begun).hasSize(1);
         channel.close();
         assertThat(begun).extracting(Call::correlationId).containsExactly(1, 2);
+    }
+
+    /** The second fetch would change the connection's session under the first one, which still waits for records. */
+    @Test
+    void aWaitingFetchOfAClientThatWentIsDropped() {
+        EmbeddedChannel channel = connect();
+        channel.writeInbound(
+                request(ApiKeys.FETCH, 12, 1, new FetchRequestData()),
+                request(ApiKeys.FETCH, 12, 2, new FetchRequestData()),
+                heartbeat(3));
+        channel.close();
+        assertThat(begun).extracting(Call::correlationId).containsExactly(1, 3);
     }
 
     private EmbeddedChannel connectWithPlenty() {
