@@ -64,7 +64,9 @@ final class CheckStorageCommand extends ClusterVerb {
         if (failed.isEmpty()) {
             return "no broker is live";
         }
+        String first = "broker " + failed.getFirst().id();
+        String failure = failed.getFirst().failure().orElseThrow();
         return "the check failed at " + failed.size() + " of " + check.brokers().size() + " brokers: "
-                + failed.getFirst().failure().orElseThrow();
+                + (failure.startsWith(first + " ") ? failure : first + ": " + failure);
     }
 }
