@@ -100,7 +100,8 @@ cpu_ms() {
 metric() {
   local broker
   for broker in 0 1 2; do curl -fsS "http://127.0.0.1:$((port + 10 * broker + 2))/metrics"; done \
-    | awk -v name="$1" '$1 == name { sum += $2 } END { printf "%.0f\n", sum }'
+    | awk -v name="$1" '$1 == name { sum += $2; ++found } END { if (!found) exit 1; printf "%.0f\n", sum }' \
+    || { note "error: the brokers have no metric $1"; return 1; }
 }
 
 # forget_cached DIRECTORY: drops its files from the page cache. Files may be deleted meanwhile.

@@ -65,9 +65,9 @@ write_and_read() {
     await_total localStart "$topic" "$records"
   fi
   forget_cached "$work"
-  before=$(metric lograft_remote_downloaded_bytes)
+  before=$(metric lograft_remote_downloaded_bytes_total)
   rate[$kind]=$(perf consume "$topic" "$records")
-  [[ $kind == local ]] || downloads=$(calculate "($(metric lograft_remote_downloaded_bytes) - $before) / $(total remoteBytes "$topic")")
+  [[ $kind == local ]] || downloads=$(calculate "($(metric lograft_remote_downloaded_bytes_total) - $before) / $(total remoteBytes "$topic")")
   lograft topic delete "$topic" > /dev/null
 }
 
