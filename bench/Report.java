@@ -2,6 +2,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 public final class Report {
     private static final String RATE = "records/s";
     private static final String KAFKA = "Kafka";
+    private static final List<String> ORDER = List.of(KAFKA, "SDK", "Lograft", "Kafka-fsync", "NATS", "NATS-fsync");
     private static final Map<String, Look> LOOKS = Map.of(
             KAFKA, new Look(KAFKA, "black"),
             "Kafka-fsync", new Look("Kafka with fsync", "#777777"),
@@ -74,8 +76,14 @@ public final class Report {
         return rows.keySet().stream().map(Row::test).distinct().toList();
     }
 
+    /** The cases in the order of the run, and in each the systems in a fixed order. */
     private List<Row> rowsOf(String test) {
-        return rows.keySet().stream().filter(row -> row.test().equals(test)).toList();
+        List<String> names = rows.keySet().stream().map(Row::name).distinct().toList();
+        return rows.keySet().stream()
+                .filter(row -> row.test().equals(test))
+                .sorted(Comparator.comparingInt((Row row) -> names.indexOf(row.name()))
+                        .thenComparingInt(row -> ORDER.indexOf(row.system())))
+                .toList();
     }
 
     private void printTable(String test) {
