@@ -54,6 +54,10 @@ final class CompactionChecker {
             }
             while (offset < header.nextOffset()) {
                 SimBatch original = originals.get(new Origin(partition, offset, header.leaderEpoch()));
+                if (original == null && offset == fromOffset && header.recordCount() == 0) {
+                    // A read cuts an empty batch to begin at its offset, and a log may start within a batch.
+                    original = around(partition, offset, header.leaderEpoch());
+                }
                 if (original == null || original.header().nextOffset() > header.nextOffset()) {
                     throw Invariant.C3.broken(
                             batch + " of " + cluster.nameOf(partition) + " stands for no whole batches");
@@ -65,6 +69,17 @@ final class CompactionChecker {
             }
         }
         return found;
+    }
+
+    /** The original batch that begins before the offset and holds it; null if there is none. */
+    private SimBatch around(PartitionId partition, long offset, int leaderEpoch) {
+        for (long base = offset - 1; base >= 0; base--) {
+            SimBatch before = originals.get(new Origin(partition, base, leaderEpoch));
+            if (before != null) {
+                return before.header().nextOffset() > offset ? before : null;
+            }
+        }
+        return null;
     }
 
     /** A replica is about to compact the records below this offset. */

@@ -51,6 +51,8 @@ final class SimReplicaLog {
     List<SimBatch> changed(boolean isRefused) {
         if (isRefused && content.logStartOffset() != log.logStartOffset()) {
             content.startOver(log.logStartOffset());
+            // These batches were there before, so they do not count as added.
+            note(log, content, compactions);
         }
         List<SimBatch> fresh = note(log, content, compactions);
         content.recordFlushMode(log.flushMode());
