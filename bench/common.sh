@@ -98,8 +98,8 @@ cpu_ms() {
 
 # metric NAME: the sum of a metric without labels over the three.
 metric() {
-  local broker
-  for broker in 0 1 2; do curl -fsS "http://127.0.0.1:$((port + 10 * broker + 2))/metrics"; done \
+  local step
+  for step in 0 10 20; do curl -fsS "http://127.0.0.1:$((port + step + 2))/metrics"; done \
     | awk -v name="$1" '$1 == name { sum += $2; ++found } END { if (!found) exit 1; printf "%.0f\n", sum }' \
     || { note "error: the brokers have no metric $1"; return 1; }
 }
