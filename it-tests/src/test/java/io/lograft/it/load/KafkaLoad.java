@@ -128,7 +128,7 @@ public final class KafkaLoad implements AutoCloseable {
         for (Thread writer : writers) {
             join(writer, deadline);
         }
-        awaitReaders(timeout);
+        awaitReaders(Duration.ofNanos(deadline - System.nanoTime()));
         assertThat(ledger.seenCount())
                 .as("records that Kafka's consumers have read")
                 .isEqualTo(CommittedEnds.total(cluster, TOPIC));
