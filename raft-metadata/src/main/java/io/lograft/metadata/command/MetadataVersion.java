@@ -30,6 +30,7 @@ import java.util.Set;
  *       whole subjects as the names of users of an operator's own CA,
  *       {@link MetadataCommand.AlterMirror} with its records, the topic setting {@code read.only}, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
+ *   <tr><td>6</td><td>what refers to {@link #STORED_PROCEDURES}</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -63,11 +64,14 @@ public final class MetadataVersion {
     /** From this one on the metadata and the groups' log may hold the settings and values that Kafka accepts. */
     public static final int KAFKA_PARITY = 5;
 
+    /** From this one on restores, redrives and the change-over of a mirror store each of their steps. */
+    public static final int STORED_PROCEDURES = 6;
+
     static final Set<String> OPERATIONS_KEYS =
             Set.of(SettingTable.RACK.key(), SettingTable.LOGGING_LEVEL.key(), SettingTable.LOGGING_FORMAT.key());
 
     /** The last one that this build knows. */
-    public static final int LATEST = 5;
+    public static final int LATEST = 6;
 
     private MetadataVersion() {}
 }
