@@ -72,16 +72,21 @@ public final class CoordinatorTopic {
 
     /** Finds the coordinator of a key, and creates the topic first if needed. Never completes exceptionally. */
     public CompletableFuture<CoordinatorLocation> find(String key) {
+        return createIfAbsent().thenApply(refusal -> refusal.orElseGet(() -> locate(key)));
+    }
+
+    /** Yields why no coordinator can be found, if the topic could not be created. Never completes exceptionally. */
+    public CompletableFuture<Optional<CoordinatorLocation>> createIfAbsent() {
         ClusterImage now = image.get();
         if (now.topic(topic.topicName()).isPresent() || !topic.isReservedIn(now.metadataVersion())) {
-            return CompletableFuture.completedFuture(locate(key));
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         String notYet = topic.contents() + " cannot be stored yet: ";
         return create().thenApply(reply -> reply.isOk()
-                        ? locate(key)
-                        : unavailable(notYet + topic.topicName() + " cannot be created (" + reply.error() + "): "
-                                + reply.message()))
-                .exceptionally(failure -> unavailable(notYet + failure.getMessage()));
+                        ? Optional.<CoordinatorLocation>empty()
+                        : Optional.of(unavailable(notYet + topic.topicName() + " cannot be created (" + reply.error()
+                                + "): " + reply.message())))
+                .exceptionally(failure -> Optional.of(unavailable(notYet + failure.getMessage())));
     }
 
     /** The coordinator of a key by the metadata here; creates nothing. */

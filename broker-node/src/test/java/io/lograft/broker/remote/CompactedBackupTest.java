@@ -3,13 +3,6 @@ package io.lograft.broker.remote;
 import static io.lograft.broker.remote.TieredBroker.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.log.Compaction;
-import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.compact.CompactionPolicy;
-import io.lograft.broker.log.compact.KeyHasher;
-import io.lograft.broker.log.config.CleanupConfig;
-import io.lograft.broker.log.config.CompactionConfig;
-import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -26,31 +19,7 @@ final class CompactedBackupTest {
 
     @BeforeEach
     void compactWithoutDelay() {
-        broker.cleanUpBy(new CleanupConfig(
-                false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0.01, 0, Long.MAX_VALUE, 0)));
-    }
-
-    private void compact() throws IOException {
-        broker.pass(2_000);
-        broker.replica().checkpointed(broker.await(broker.replica().state()));
-        broker.settle();
-        PartitionLog log = broker.log();
-        Compaction.Host host = new Compaction.Host() {
-            @Override
-            public boolean moved(long bytes) {
-                return true;
-            }
-
-            @Override
-            public boolean replace(Compaction.Replacement replacement) throws IOException {
-                return log.replace(replacement, broker.wallMs());
-            }
-        };
-        CompactionPolicy.Plan plan =
-                log.compactionPlan(log.logEndOffset(), broker.wallMs()).orElseThrow();
-        log.compacted(log.beginCompaction(
-                        plan, broker.wallMs(), new Compaction.Means(1 << 16, 4096, host, new KeyHasher(1, 2)))
-                .run());
+        broker.cleanUpBy(TieredBroker.COMPACTED);
     }
 
     @Test
@@ -85,7 +54,7 @@ final class CompactedBackupTest {
     void theBackupStaysWithinTwiceTheCompactedLog() throws IOException {
         for (int round = 0; round < 4; round++) {
             broker.write(60);
-            compact();
+            broker.compact();
         }
         broker.assertSwept();
 
@@ -105,7 +74,7 @@ final class CompactedBackupTest {
         broker.write(ByteBuffer.wrap(tombstone.build(BatchOptions.plain(Compression.NONE))));
         for (int round = 0; round < 3; round++) {
             broker.write(20);
-            compact();
+            broker.compact();
         }
         List<Long> kept = broker.readFrom(0);
         assertThat(kept).doesNotContain(0L, 1L);

@@ -7,8 +7,12 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.BareHost;
 import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.compact.CompactionPolicy;
+import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
@@ -107,6 +111,11 @@ import java.util.stream.LongStream;
 public final class TieredBroker implements Clock {
     public static final PartitionId ORDERS = new PartitionId(new TopicId(3, 4), 0);
     public static final long BEGIN_MS = 1_700_000_000_000L;
+
+    /** Compacts without delay. */
+    public static final CleanupConfig COMPACTED =
+            new CleanupConfig(false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0.01, 0, Long.MAX_VALUE, 0));
+
     private static final BrokerRef SELF = new BrokerRef(new BrokerId(1), 1);
 
     public final MemoryStore store = new MemoryStore();
@@ -328,6 +337,27 @@ public final class TieredBroker implements Clock {
         reelect();
     }
 
+    /** A replica that has only the records below this offset becomes the leader. */
+    public void electWithLogUpTo(long endOffset) throws IOException {
+        List<ByteBuffer> copies = new ArrayList<>();
+        for (long next = 0; next < endOffset; ) {
+            LogRead.Batches read = (LogRead.Batches) log().read(next, 1 << 20, endOffset);
+            read.slices()
+                    .forEach(slice -> copies.add(ByteBuffer.allocate(slice.remaining())
+                            .put(slice.duplicate())
+                            .flip()));
+            next = read.nextOffset();
+        }
+        dropDisk();
+        isStalling = true;
+        reelect();
+        for (ByteBuffer batches : copies) {
+            log().appendAsFollower(batches, wallMs());
+        }
+        isStalling = false;
+        reelect();
+    }
+
     private static MetadataRecord ledIn(int epoch) {
         return new MetadataRecord.PartitionRecord(
                 ORDERS,
@@ -422,6 +452,29 @@ public final class TieredBroker implements Clock {
                                 () -> {})))
                 .isTrue();
         return await(done);
+    }
+
+    public void compact() throws IOException {
+        pass(2_000);
+        replica().checkpointed(await(replica().state()));
+        settle();
+        PartitionLog log = log();
+        Compaction.Host host = new Compaction.Host() {
+            @Override
+            public boolean moved(long bytes) {
+                return true;
+            }
+
+            @Override
+            public boolean replace(Compaction.Replacement replacement) throws IOException {
+                return log.replace(replacement, wallMs());
+            }
+        };
+        CompactionPolicy.Plan plan =
+                log.compactionPlan(log.logEndOffset(), wallMs()).orElseThrow();
+        log.compacted(
+                log.beginCompaction(plan, wallMs(), new Compaction.Means(1 << 16, 4096, host, new KeyHasher(1, 2)))
+                        .run());
     }
 
     public ReplicaEffect.CompleteDeletion deleteRecords(long beforeOffset) {

@@ -1,8 +1,9 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.remote.format.Manifest;
-import io.lograft.broker.remote.format.ObjectIndex;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.format.UploadedOutcomes;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.replica.runtime.RemotePart;
 import io.lograft.metadata.command.MetadataRecord;
@@ -11,10 +12,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Brings a replica that is to lead up to the remote end. A tiered log starts over there, with the producers of the last
- * object. A compacted log is refilled from its backup, as compaction needs all records. Owned by: the context's loop.
+ * object. A compacted log is refilled from its backup, as compaction needs all records. Transactions that are then open
+ * below the remote end get the outcomes that the objects show. Owned by: the context's loop.
  */
 final class RemoteCatchUp {
     private static final long RETRY_MS = 5_000;
@@ -39,8 +42,9 @@ final class RemoteCatchUp {
         beginAtMs = Long.MAX_VALUE;
         CompletableFuture<Void> done = context.downloads()
                 .manifest(pointer.manifestKey())
-                .thenCompose(manifest ->
-                        manifest.extent().isBackup() ? refill(replica, manifest) : startAtEnd(replica, manifest));
+                .thenCompose(manifest -> reachEnd(replica, manifest)
+                        .thenCompose(reached -> replica.unendedTransactions(partition.leaderEpoch()))
+                        .thenCompose(open -> endTransactions(replica, manifest, open)));
         context.when(done, (nothing, failure) -> {
             beginAtMs = context.loop().clock().nowMs() + RETRY_MS;
             if (pointer.extent().isBackup() && StoreException.isLoss(failure)) {
@@ -50,6 +54,13 @@ final class RemoteCatchUp {
                 failures.accept(failure);
             }
         });
+    }
+
+    private CompletableFuture<Void> reachEnd(RemotePart replica, Manifest manifest) {
+        if (!replica.lacksUploads()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return manifest.extent().isBackup() ? refill(replica, manifest) : startAtEnd(replica, manifest);
     }
 
     private CompletableFuture<Void> startAtEnd(RemotePart replica, Manifest manifest) {
@@ -62,23 +73,59 @@ final class RemoteCatchUp {
     private CompletableFuture<Void> refill(RemotePart replica, Manifest manifest) {
         // A backup follows a deletion of records only after a moment.
         long start = Math.max(manifest.extent().startOffset(), replica.localStartOffset());
-        return context.downloads().objects(manifest.entries()).thenCompose(objects -> {
-            CompletableFuture<Void> done = taken(replica.startAt(partition.leaderEpoch(), start, List.of()));
-            for (RemoteObject object : objects) {
-                done = done.thenCompose(before -> context.downloads().index(object))
-                        .thenCompose(index -> refill(replica, object, index, start));
-            }
-            return done;
-        });
+        return context.downloads()
+                .objects(manifest.entries())
+                .thenCompose(objects -> taken(replica.startAt(partition.leaderEpoch(), start, List.of()))
+                        .thenCompose(started -> inTurn(objects, object -> refill(replica, object, start))));
     }
 
-    private CompletableFuture<Void> refill(RemotePart replica, RemoteObject object, ObjectIndex index, long start) {
+    private CompletableFuture<Void> refill(RemotePart replica, RemoteObject object, long start) {
+        return context.downloads()
+                .index(object)
+                .thenCompose(index -> inTurn(
+                        index.chunks().stream()
+                                .filter(chunk -> chunk.nextOffset() > start)
+                                .toList(),
+                        chunk -> context.downloads()
+                                .chunk(object, chunk)
+                                .thenCompose(batches ->
+                                        taken(replica.refill(partition.leaderEpoch(), from(start, batches))))));
+    }
+
+    private CompletableFuture<Void> endTransactions(RemotePart replica, Manifest manifest, List<ProducerStatus> open) {
+        if (open.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        UploadedOutcomes outcomes = new UploadedOutcomes(open);
+        List<RemoteObject> entries = manifest.entries().stream()
+                .filter(entry -> outcomes.needsBelow(entry.nextOffset()))
+                .toList();
+        return context.downloads()
+                .objects(entries)
+                .thenCompose(objects -> inTurn(objects, object -> search(object, outcomes)))
+                .thenCompose(searched -> taken(replica.endTransactions(partition.leaderEpoch(), outcomes.markers())));
+    }
+
+    private CompletableFuture<Void> search(RemoteObject object, UploadedOutcomes outcomes) {
+        if (!outcomes.needsBelow(object.nextOffset())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return context.downloads()
+                .index(object)
+                .thenCompose(index -> inTurn(
+                        index.chunks(),
+                        chunk -> outcomes.needsBelow(chunk.nextOffset())
+                                ? context.downloads()
+                                        .chunk(object, chunk)
+                                        .thenAccept(batches -> outcomes.read(index, batches))
+                                : CompletableFuture.completedFuture(null)));
+    }
+
+    /** Begins each step when the one before has ended. */
+    private static <T> CompletableFuture<Void> inTurn(List<T> items, Function<T, CompletableFuture<Void>> step) {
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (ObjectIndex.Chunk chunk : index.chunks()) {
-            if (chunk.nextOffset() > start) {
-                done = done.thenCompose(before -> context.downloads().chunk(object, chunk))
-                        .thenCompose(batches -> taken(replica.refill(partition.leaderEpoch(), from(start, batches))));
-            }
+        for (T item : items) {
+            done = done.thenCompose(before -> step.apply(item));
         }
         return done;
     }

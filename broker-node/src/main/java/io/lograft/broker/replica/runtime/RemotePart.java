@@ -6,6 +6,7 @@ import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.remote.LocalLog;
 import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
@@ -13,6 +14,7 @@ import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A replica's side of remote storage. It shows the log to the uploader, keeps a deletion of records waiting until the
- * quorum has committed it, and keeps a replica from leading while its log lacks what was uploaded.
+ * quorum has committed it, and keeps a replica from leading while its log lacks uploaded records or
+ * their outcomes.
  *
  * <p>Owned by: partition loop, but for the public methods, which any thread may call.
  */
@@ -54,6 +57,9 @@ public final class RemotePart {
 
     private long heldSinceMs;
 
+    /** The last leader epoch for which the outcomes of uploaded transactions were looked up, or given up. */
+    private int outcomesEpoch = -1;
+
     /** The greatest offset of {@link #advanceStart} in this leadership. */
     private long wantedStartOffset;
 
@@ -73,15 +79,16 @@ public final class RemotePart {
         if (!leads(wanted.leaderEpoch())) {
             wantedStartOffset = 0;
         }
-        if (!wanted.isLeader() || leads(wanted.leaderEpoch()) || !lacksUploads()) {
+        if (!wanted.isLeader() || leads(wanted.leaderEpoch()) || isReadyFor(wanted.leaderEpoch())) {
             held = null;
             return wanted;
         }
         if (!awaits(wanted.leaderEpoch())) {
             heldSinceMs = partition.loop().clock().nowMs();
             LOG.warn(
-                    "{}: the log lacks records that remote storage has up to offset {}; it is replaced before it leads",
+                    "{}: the log lacks {} that remote storage has up to offset {}; it catches up before it leads",
                     partition.name(),
+                    lacksUploads() ? "records" : "outcomes of transactions",
                     spec.span().endOffset());
         }
         held = wanted;
@@ -92,8 +99,24 @@ public final class RemotePart {
         return replica.isLeader() && replica.configuration().orElseThrow().leaderEpoch() == leaderEpoch;
     }
 
-    /** All that was uploaded had been committed. So only an unclean election or a restore leads here. */
-    private boolean lacksUploads() {
+    private boolean isReadyFor(int leaderEpoch) {
+        return !lacksUploads()
+                && (outcomesEpoch == leaderEpoch || openBelowRemoteEnd().isEmpty());
+    }
+
+    /** Uploads end at the last stable offset. So these transactions have ended, and this log has lost their markers. */
+    private List<ProducerStatus> openBelowRemoteEnd() {
+        if (spec.config().mode() == TierConfig.Mode.DISCARD || !spec.span().hasRecords()) {
+            return List.of();
+        }
+        return partition.log().openTransactions().stream()
+                .filter(open -> open.openOffset() >= spec.span().startOffset()
+                        && open.openOffset() < spec.span().endOffset())
+                .toList();
+    }
+
+    /** All that was uploaded had been committed. So only an unclean election or a restore makes this true. */
+    public boolean lacksUploads() {
         if (spec.config().mode() == TierConfig.Mode.DISCARD) {
             return false;
         }
@@ -109,18 +132,28 @@ public final class RemotePart {
         long nowMs = partition.loop().clock().nowMs();
         boolean isOverdue = !spec.isBackup() && nowMs - heldSinceMs >= PRODUCERS_WAIT_MS;
         if (held != null && (isOverdue || !spec.span().hasRecords())) {
-            if (spec.span().hasRecords()) {
-                LOG.warn(
-                        "{}: remote storage does not answer; retries of old batches are not recognized",
-                        partition.name());
-            }
-            change(held.leaderEpoch(), () -> startOver(spec.span().endOffset(), List.of()));
+            leadWithoutStore(held.leaderEpoch());
         }
         if (!deletions.isEmpty()) {
             List<WaitingDeletion> waiting = List.copyOf(deletions);
             deletions.clear();
             waiting.forEach(deletion -> settle(deletion, nowMs));
         }
+    }
+
+    private void leadWithoutStore(int leaderEpoch) {
+        boolean startsOver = lacksUploads();
+        if (spec.span().hasRecords()) {
+            LOG.warn(
+                    "{}: remote storage does not answer; {}",
+                    partition.name(),
+                    startsOver
+                            ? "retries of old batches are not recognized"
+                            : "the coordinators decide about the transactions that have lost their markers");
+        }
+        change(
+                leaderEpoch,
+                () -> startsOver ? startOver(spec.span().endOffset(), List.of()) : end(leaderEpoch, List.of()));
     }
 
     // ---- deletions of records
@@ -224,7 +257,7 @@ public final class RemotePart {
         return partition.log().logStartOffset();
     }
 
-    /** True while the replica waits for {@link #startAt} to lead in this epoch. */
+    /** True while the replica waits for {@link #startAt} or {@link #endTransactions} to lead in this epoch. */
     public boolean awaits(int leaderEpoch) {
         PartitionConfiguration waiting = held;
         return waiting != null && waiting.leaderEpoch() == leaderEpoch;
@@ -232,7 +265,8 @@ public final class RemotePart {
 
     /**
      * Empties the log of a waiting replica, which then goes on at an offset. It leads once its log reaches the remote
-     * end. The result is false if the replica does not wait in this epoch, or its disk has failed or is full.
+     * end, and has no open transaction below it. The result is false if the replica does not wait in this epoch, or its
+     * disk has failed or is full.
      */
     public CompletableFuture<Boolean> startAt(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
         return CompletableFuture.supplyAsync(
@@ -242,6 +276,34 @@ public final class RemotePart {
     /** Appends batches of a backup after {@link #startAt}, with the same result. */
     public CompletableFuture<Boolean> refill(int leaderEpoch, ByteBuffer batches) {
         return CompletableFuture.supplyAsync(() -> change(leaderEpoch, () -> append(batches)), partition.loop());
+    }
+
+    /** The transactions whose outcomes a replica waits for, once its log reaches the remote end. */
+    public CompletableFuture<List<ProducerStatus>> unendedTransactions(int leaderEpoch) {
+        return CompletableFuture.supplyAsync(
+                () -> awaits(leaderEpoch) ? openBelowRemoteEnd() : List.of(), partition.loop());
+    }
+
+    /** Appends the markers that remote storage yields for those, and lets the replica lead. The result is as above. */
+    public CompletableFuture<Boolean> endTransactions(int leaderEpoch, List<TransactionMarker> markers) {
+        return CompletableFuture.supplyAsync(
+                () -> change(leaderEpoch, () -> end(leaderEpoch, markers)), partition.loop());
+    }
+
+    private boolean end(int leaderEpoch, List<TransactionMarker> markers) throws IOException {
+        long wallMs = partition.loop().clock().wallMs();
+        for (TransactionMarker marker : markers) {
+            partition.log().appendAsLeader(marker.toBatch(wallMs), leaderEpoch, wallMs);
+            LOG.info(
+                    "{}: the transaction of producer {} is ended with {}, as in remote storage",
+                    partition.name(),
+                    marker.producerId(),
+                    marker.outcome());
+        }
+        flushes.want();
+        flushes.startIfNeeded();
+        outcomesEpoch = leaderEpoch;
+        return true;
     }
 
     private boolean startOver(long offset, List<ProducerStates.Entry> producers) throws IOException {
@@ -285,7 +347,7 @@ public final class RemotePart {
             partition.storageFailed(failed);
             return false;
         }
-        if (!lacksUploads()) {
+        if (isReadyFor(leaderEpoch)) {
             PartitionConfiguration released = held;
             held = null;
             partition.on(new ReplicaEvent.MetadataChanged(released));

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupTransaction;
@@ -20,7 +21,6 @@ import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.TransactionShard;
-import io.lograft.broker.transaction.TransactionalProducerIds;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.record.TransactionMarker.Outcome;
@@ -130,13 +130,22 @@ public final class TransactionCoordinators {
 
     /** Takes a participant's {@code Admit} or {@code Resolve} to its coordinator, on whichever broker that is. */
     public CompletableFuture<TransactionReply> ask(TransactionRequest request) {
-        return peers.ask(PeerMessages.question(request), () -> switch (request) {
-            case TransactionRequest.ById byId -> cluster.topic().locate(byId.transactionalId());
+        return switch (request) {
+            case TransactionRequest.ById byId ->
+                peers.ask(PeerMessages.question(request), () -> cluster.topic().locate(byId.transactionalId()));
+            // A restored cluster has records of transactions before any producer has made it create the topic.
             case TransactionRequest.Resolve resolve ->
                 cluster.topic()
-                        .leaderOf(TransactionalProducerIds.shardOf(
-                                resolve.producer().producerId()));
-        });
+                        .createIfAbsent()
+                        .thenCompose(refusal -> peers.ask(
+                                PeerMessages.question(request), () -> refusal.orElseGet(() -> coordinatorOf(resolve))));
+        };
+    }
+
+    private CoordinatorLocation coordinatorOf(TransactionRequest.Resolve resolve) {
+        return cluster.topic()
+                .leaderOf(TransactionCore.KIND.partitionOf(
+                        resolve, cluster.topic().partitionCount()));
     }
 
     /** The group asks again later if this gives no outcome. */

@@ -37,8 +37,10 @@ public final class TransactionCore implements ShardCore<TransactionRequest, Tran
             return switch (request) {
                 case TransactionRequest.ById byId ->
                     CoordinatorTopic.partitionOf(byId.transactionalId(), partitionCount);
+                // A restored record may name a partition that only its former cluster had. No coordinator here holds
+                // such a producer id, so any of them can say so.
                 case TransactionRequest.Resolve resolve ->
-                    TransactionalProducerIds.shardOf(resolve.producer().producerId());
+                    TransactionalProducerIds.shardOf(resolve.producer().producerId()) % partitionCount;
             };
         }
 
