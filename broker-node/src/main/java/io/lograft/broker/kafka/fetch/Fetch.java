@@ -158,8 +158,7 @@ final class Fetch {
     }
 
     private void fail(PartitionData answer, ErrorCode code, Optional<BrokerId> leader, int leaderEpoch) {
-        // Clients fetch again at once after this error, so an early answer would make them spin.
-        hasFailure |= code != ErrorCode.REMOTE_STORAGE_UNAVAILABLE;
+        hasFailure = true;
         answer.setErrorCode(KafkaErrors.code(ApiKeys.FETCH, code, call.version() >= TOPIC_IDS))
                 .setRecords(LogSlices.NONE);
         boolean isHinted = code == ErrorCode.NOT_LEADER || code == ErrorCode.FENCED_LEADER_EPOCH;
@@ -243,8 +242,7 @@ final class Fetch {
         if (cursor.refusal().isPresent()) {
             FetchVerdict.Refused refused = cursor.refusal().get();
             position.answer.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));
-            fail(position.answer, refused.code(), refused.leader(), refused.leaderEpoch());
-            position.answer.setPreferredReadReplica(wayBack(refused));
+            refuse(position.answer, refused);
         } else if (cursor.divergence().isPresent()) {
             OffsetFinding.Found end = cursor.divergence().get();
             hasFailure = true;
@@ -255,19 +253,34 @@ final class Fetch {
     }
 
     /**
-     * The leader, for a client that may have been sent to this broker; otherwise -1. Versions of librdkafka such as 2.0
-     * stay at a follower that refuses them for five minutes, unless it names another replica.
+     * After an error for one partition, KafkaJS drops the whole answer and joins its group again. So a refusal that may
+     * last has no error code if the client does the right thing without one.
      */
-    private int wayBack(FetchVerdict.Refused refused) {
-        BrokerId self = environment.cluster().self();
-        if (refused.code() != ErrorCode.NOT_LEADER
-                || !request.rackId().equals(environment.cluster().rack(self))) {
-            return -1;
+    private void refuse(PartitionData answer, FetchVerdict.Refused refused) {
+        if (refused.code() == ErrorCode.REMOTE_STORAGE_UNAVAILABLE) {
+            // The fetch waits as if there were no records, and the next one tries the store again.
+            return;
         }
+        Optional<BrokerId> wayBack = wayBack(refused);
+        answer.setPreferredReadReplica(wayBack.map(BrokerId::value).orElse(-1));
+        if (wayBack.isPresent() && call.version() < LEADERS) {
+            isWaitOver = true;
+        } else {
+            fail(answer, refused.code(), refused.leader(), refused.leaderEpoch());
+        }
+    }
+
+    /**
+     * The leader, for a client that may have been sent to this broker. KafkaJS, and versions of librdkafka such as 2.0,
+     * stay at a preferred replica for five minutes unless it names another. That may be a former leader in any rack.
+     */
+    private Optional<BrokerId> wayBack(FetchVerdict.Refused refused) {
+        BrokerId self = environment.cluster().self();
+        boolean mayHaveBeenSent = !request.rackId().isEmpty()
+                && (call.version() < LEADERS
+                        || request.rackId().equals(environment.cluster().rack(self)));
         return refused.leader()
-                .filter(leader -> !leader.equals(self))
-                .map(BrokerId::value)
-                .orElse(-1);
+                .filter(leader -> mayHaveBeenSent && refused.code() == ErrorCode.NOT_LEADER && !leader.equals(self));
     }
 
     /**

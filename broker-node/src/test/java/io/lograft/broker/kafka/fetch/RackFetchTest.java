@@ -88,6 +88,26 @@ final class RackFetchTest {
         assertThat(answer.preferredReadReplica()).isEqualTo(-1);
     }
 
+    /** KafkaJS reads no preferred replica from an answer with an error. It also returns to a former leader. */
+    @ParameterizedTest
+    @CsvSource({"here, 5", "there, 0"})
+    void aClientOfVersion11IsSentToTheLeaderWithoutAnError(String rack, long offset) {
+        FetchResponseData response = broker.exchange(client, (short) 11, request(FOLLOWED, offset, rack));
+
+        PartitionData answer = response.responses().getFirst().partitions().getFirst();
+        assertThat(answer.errorCode()).isZero();
+        assertThat(answer.preferredReadReplica()).isEqualTo(OTHER.value());
+        assertThat(answer.records().sizeInBytes()).isZero();
+    }
+
+    @Test
+    void aClientOfVersion11WithoutARackGetsTheError() {
+        FetchResponseData response = broker.exchange(client, (short) 11, request(FOLLOWED, 0, ""));
+
+        assertThat(response.responses().getFirst().partitions().getFirst().errorCode())
+                .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+    }
+
     @Test
     void aRefusalNamesTheLeaderWithItsRack() {
         announceOthersAddress();

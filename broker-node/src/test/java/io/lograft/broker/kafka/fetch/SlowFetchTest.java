@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
-import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.service.read.SlowSource;
-import io.lograft.model.ErrorCode;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -56,7 +54,7 @@ final class SlowFetchTest {
     }
 
     @Test
-    void aFailureIsToldOnlyWhenTheWaitEndsSoThatTheClientDoesNotSpin() {
+    void aFailingStoreYieldsNeitherRecordsNorAnErrorSoThatTheClientNeitherSpinsNorRejoins() {
         fetch(60_000);
         source.fail("the bucket is gone");
         broker.settle(client);
@@ -64,7 +62,10 @@ final class SlowFetchTest {
 
         // A request of another kind ends the wait.
         broker.send(client, SampleRequests.frame(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData()));
-        assertThat(answer().errorCode()).isEqualTo(KafkaErrors.code(ApiKeys.FETCH, ErrorCode.STORAGE_ERROR, true));
+        FetchResponseData.PartitionData answer = answer();
+        assertThat(answer.errorCode()).isZero();
+        assertThat(answer.highWatermark()).isEqualTo(4);
+        assertThat(answer.records().sizeInBytes()).isZero();
     }
 
     private void fetch(int waitMs) {
