@@ -139,7 +139,7 @@ final class BrokerArchitectureTest {
             LOGGER);
 
     @ArchTest
-    static final ArchRule OBJECT_STORES = mayUseOnly("remote.store");
+    static final ArchRule OBJECT_STORES = mayUseOnly("remote.store", LOGGER);
 
     @ArchTest
     static final ArchRule S3 = mayUseOnly(

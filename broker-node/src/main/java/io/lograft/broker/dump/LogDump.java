@@ -98,7 +98,7 @@ public final class LogDump {
 
     /** Files without content to show. */
     private static boolean isOurs(String name) {
-        return Set.of(".lock", ".reserve", ".security", ".secured", ".kafka-variables")
+        return Set.of(".lock", ".reserve", ".security", ".secured", ".kafka-variables", ".remote-storage")
                         .contains(name)
                 || name.matches("(broker\\.out|audit\\.jsonl)(\\.[0-9])?")
                 || name.endsWith(".tmp");

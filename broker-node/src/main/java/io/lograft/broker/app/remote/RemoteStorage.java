@@ -9,18 +9,23 @@ import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.RemoteLimits;
+import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
+import io.lograft.broker.remote.store.MountCheck;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.broker.remote.store.WatchedStore;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.image.ClusterImage;
 import java.security.SecureRandom;
 import java.util.Locale;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** A broker's remote storage: its store, its uploads and its reads, with their threads and metrics. */
 public final class RemoteStorage implements AutoCloseable {
@@ -37,9 +42,13 @@ public final class RemoteStorage implements AutoCloseable {
 
     /** Starts no thread but one loop until a topic uses the store. */
     public RemoteStorage(BrokerConfig config, ClusterMember member, ThreadSource threads, BrokerMetrics metrics) {
-        store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote()), member.clocks()::wallMs);
-        loop = threads.loop("remote", member.clocks());
         BrokerSession session = member.session();
+        MountCheck mount = new MountCheck(
+                () -> keptManifests(session.image()),
+                () -> BackupKeys.ofCluster(session.image().clusterId()),
+                config.storage().directories());
+        store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
+        loop = threads.loop("remote", member.clocks());
         RemoteContext context = new RemoteContext(
                 () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
                 session::image,
@@ -65,6 +74,15 @@ public final class RemoteStorage implements AutoCloseable {
                 loop);
         register(metrics);
         logs.start();
+    }
+
+    /** The directories of a topic that is being purged are gone before its pointers. */
+    private static Stream<String> keptManifests(ClusterImage image) {
+        return image.remote().logs().stream()
+                .filter(pointer -> pointer.hasManifest()
+                        && (image.topic(pointer.id().topic()).isPresent()
+                                || image.remote().isRestorable(pointer.id().topic())))
+                .map(RemoteLogRecord::manifestKey);
     }
 
     private void register(BrokerMetrics metrics) {

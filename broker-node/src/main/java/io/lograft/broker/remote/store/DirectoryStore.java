@@ -31,9 +31,16 @@ public final class DirectoryStore implements ObjectStore {
     private static final String FILE_MODE = "rw-rw----";
 
     private final Path root;
+    private final MountCheck mount;
 
     /** The directory must exist when it is used. It is not created, as it may be a disk that is not mounted. */
     public DirectoryStore(Path root) {
+        this(root, MountCheck.NONE);
+    }
+
+    /** For a broker, which knows what the directory must hold. */
+    public DirectoryStore(Path root, MountCheck mount) {
+        this.mount = mount;
         this.root = root.toAbsolutePath().normalize();
     }
 
@@ -63,6 +70,8 @@ public final class DirectoryStore implements ObjectStore {
             }
             throw unavailable("write " + key, failed);
         }
+        // If this was the first backup, the store is in use from now on.
+        mount.require(root);
     }
 
     private static void write(Path file, List<ByteBuffer> parts) throws IOException {
@@ -185,6 +194,7 @@ public final class DirectoryStore implements ObjectStore {
             throw new StoreException(
                     StoreException.Kind.UNAVAILABLE, "the directory " + root + " of remote.storage.url does not exist");
         }
+        mount.require(root);
     }
 
     private StoreException unavailable(String what, IOException cause) {

@@ -1,0 +1,109 @@
+package io.lograft.broker.remote.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a store's directory from the mount point that stays behind without its disk. What is written there would be
+ * hidden once the disk is back. The evidence is what the store is known to hold, so the store needs no marker:
+ *
+ * <ul>
+ *   <li>If the metadata name manifests, the directory of at least one must exist.
+ *   <li>Before the first upload, the store must not be empty if this broker has seen the cluster's backups in it, of
+ *       which some always stay. The broker remembers that in its log directories.
+ * </ul>
+ *
+ * <p>Safe for use by several threads.
+ */
+public final class MountCheck {
+    /** The file in a log directory that names the store which this broker has seen in use. */
+    private static final String MEMORY = ".remote-storage";
+
+    /** For a tool that has no metadata. It checks nothing. */
+    public static final MountCheck NONE = new MountCheck(Stream::empty, () -> "", List.of());
+
+    private static final Logger LOG = LoggerFactory.getLogger(MountCheck.class);
+
+    /** Limits the work of each request while the disk is away. */
+    private static final int PROBES_MAX = 100;
+
+    private final Supplier<Stream<String>> manifestKeys;
+    private final Supplier<String> backupPrefix;
+    private final List<Path> logDirectories;
+    private volatile boolean isRemembered;
+
+    /** {@code manifestKeys}: those that the newest metadata name, without any that are being deleted. */
+    public MountCheck(Supplier<Stream<String>> manifestKeys, Supplier<String> backupPrefix, List<Path> logDirectories) {
+        this.backupPrefix = backupPrefix;
+        this.manifestKeys = manifestKeys;
+        this.logDirectories = List.copyOf(logDirectories);
+    }
+
+    void require(Path root) throws StoreException {
+        if (logDirectories.isEmpty()) {
+            return;
+        }
+        List<Path> expected = manifestKeys
+                .get()
+                .limit(PROBES_MAX)
+                .map(key -> root.resolve(key).getParent())
+                .toList();
+        if (!expected.isEmpty() && expected.stream().noneMatch(Files::isDirectory)) {
+            throw notMounted(root, "lacks the uploaded records", "create the directory " + expected.getFirst());
+        }
+        if (!expected.isEmpty() || Files.isDirectory(Path.of(root.toString(), backupPrefix.get()))) {
+            remember(root);
+        } else if (isEmpty(root)
+                && (isRemembered || logDirectories.stream().anyMatch(directory -> names(directory, root)))) {
+            throw notMounted(root, "is empty, although it was in use", "create any file in it");
+        }
+    }
+
+    private static StoreException notMounted(Path root, String finding, String wayOut) {
+        return new StoreException(
+                StoreException.Kind.UNAVAILABLE,
+                "the directory " + root + " of remote.storage.url " + finding
+                        + "; mount its disk. If its files are lost for good, " + wayOut);
+    }
+
+    private static boolean isEmpty(Path root) throws StoreException {
+        try (Stream<Path> entries = Files.list(root)) {
+            return entries.findAny().isEmpty();
+        } catch (IOException failed) {
+            throw new StoreException(StoreException.Kind.UNAVAILABLE, "cannot list " + root + ": " + failed, failed);
+        }
+    }
+
+    private void remember(Path root) {
+        if (isRemembered) {
+            return;
+        }
+        isRemembered = true;
+        for (Path directory : logDirectories) {
+            try {
+                if (!names(directory, root)) {
+                    Files.writeString(directory.resolve(MEMORY), root.toString());
+                }
+            } catch (IOException unusable) {
+                // A broker runs with a broken directory among several.
+                LOG.warn("{} cannot be written: {}", directory.resolve(MEMORY), unusable.toString());
+            }
+        }
+    }
+
+    private static boolean names(Path logDirectory, Path root) {
+        Path memory = logDirectory.resolve(MEMORY);
+        try {
+            return Files.exists(memory) && Files.readString(memory).equals(root.toString());
+        } catch (IOException unusable) {
+            LOG.warn("{} cannot be read: {}", memory, unusable.toString());
+            return false;
+        }
+    }
+}
