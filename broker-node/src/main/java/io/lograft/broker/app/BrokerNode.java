@@ -275,7 +275,13 @@ public final class BrokerNode implements AutoCloseable {
                 cleaner.bufferBytes(),
                 cleaner.bytesPerSecondMax(),
                 cleaner.backoff().toMillis());
-        return new Compactor(member.registry(), settings, member.clocks(), new Compactor.Figures(metrics), fatal);
+        return new Compactor(
+                member.registry(),
+                settings,
+                member.clocks(),
+                member.clocks()::isSound,
+                new Compactor.Figures(metrics),
+                fatal);
     }
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {

@@ -144,6 +144,7 @@ public final class Compaction {
 
     private final Input input;
     private final Means means;
+    private boolean keepsTombstones;
     private final Host host;
     private final KeyHasher hasher;
     private long bytesRead;
@@ -188,6 +189,11 @@ public final class Compaction {
         return placed;
     }
 
+    /** Makes this compaction remove no tombstone and no marker for its age. For a clock that cannot be trusted. */
+    public void keepTombstones() {
+        keepsTombstones = true;
+    }
+
     /**
      * Runs the compaction. Nothing of the log has changed where it was given up or failed, but for groups of segments
      * that were replaced before.
@@ -200,7 +206,12 @@ public final class Compaction {
         OffsetMap newest = new OffsetMap(Math.min(means.mapBytesMax(), OffsetMap.bytesFor(dirtyOffsets)));
         long end = mapKeys(newest);
         BatchCleaner cleaner = new BatchCleaner(new BatchCleaner.Terms(
-                newest, end, input.transactions(), hasher, input.nowMs(), input.deleteHorizonMs()));
+                newest,
+                end,
+                input.transactions(),
+                hasher,
+                keepsTombstones ? Long.MIN_VALUE : input.nowMs(),
+                input.deleteHorizonMs()));
         List<Source> concerned = input.sources().stream()
                 .filter(source -> source.view().baseOffset() < end)
                 .toList();

@@ -212,6 +212,24 @@ final class CompactionTest {
         assertThat(isDue(harness)).isFalse();
     }
 
+    @Test
+    void aClockThatCannotBeTrustedRemovesOldValuesButNoTombstone() throws IOException {
+        LogHarness harness = harness(CONFIG);
+        append(harness, Compactions.batch("a", null));
+        roll(harness);
+        compact(harness);
+        append(harness, Compactions.batch("b", "1", "b", "2"));
+        roll(harness);
+        nowMs += 10 * TOMBSTONE_MS;
+
+        Compaction compaction = Compactions.begin(harness.log, 3, nowMs);
+        compaction.keepTombstones();
+        harness.log.compacted(compaction.run());
+
+        assertThat(offsets(harness)).containsExactly(0L, 2L);
+        assertThat(isDue(harness)).as("once the clock is trusted again").isTrue();
+    }
+
     private boolean isDue(LogHarness harness) throws IOException {
         return harness.log.compactionPlan(3, nowMs).orElseThrow().isDue();
     }

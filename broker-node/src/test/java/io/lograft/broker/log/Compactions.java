@@ -89,6 +89,15 @@ final class Compactions {
     private static Compaction.Result runOnce(
             PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes, int bufferBytes)
             throws IOException {
+        return begin(log, plan, nowMs, mapBytes, bufferBytes).run();
+    }
+
+    static Compaction begin(PartitionLog log, long highWatermark, long nowMs) {
+        return begin(log, log.compactionPlan(highWatermark, nowMs).orElseThrow(), nowMs, 1 << 16, SMALL_BUFFER_BYTES);
+    }
+
+    private static Compaction begin(
+            PartitionLog log, CompactionPolicy.Plan plan, long nowMs, long mapBytes, int bufferBytes) {
         Compaction.Host host = new Compaction.Host() {
             @Override
             public boolean moved(long bytes) {
@@ -100,8 +109,7 @@ final class Compactions {
                 return log.replace(replacement, nowMs);
             }
         };
-        return log.beginCompaction(plan, nowMs, new Compaction.Means(mapBytes, bufferBytes, host, HASHER))
-                .run();
+        return log.beginCompaction(plan, nowMs, new Compaction.Means(mapBytes, bufferBytes, host, HASHER));
     }
 
     /** A record as a consumer sees it. */

@@ -131,6 +131,9 @@ public final class TieredBroker implements Clock {
     /** The quorum carries these out, and the answer is lost. */
     public Predicate<MetadataCommand> dropsReply = command -> false;
 
+    /** By how much the time of day is wrong. */
+    public long clockAheadMs;
+
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> hasWork(true));
     private final PartitionRegistry registry = new PartitionRegistry();
     private final RemoteLogs logs;
@@ -233,7 +236,7 @@ public final class TieredBroker implements Clock {
 
     @Override
     public long wallMs() {
-        return BEGIN_MS + nowMs;
+        return BEGIN_MS + nowMs + clockAheadMs;
     }
 
     public void settle() {

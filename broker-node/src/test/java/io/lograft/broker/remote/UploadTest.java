@@ -324,6 +324,22 @@ final class UploadTest {
     }
 
     @Test
+    void aJumpOfAllClocksDoesNotShortenTheDelayOfADeletedTopic() {
+        upload(30);
+        broker.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        broker.pass(3_000);
+
+        broker.clockAheadMs = 86_400_000;
+        broker.pass(15_000);
+
+        assertThat(broker.image().remote().isRestorable(TieredBroker.ORDERS.topic()))
+                .isTrue();
+        assertThat(broker.store.objects).isNotEmpty();
+        broker.pass(10_000);
+        assertThat(broker.store.objects).isEmpty();
+    }
+
+    @Test
     void anOldTopicIsUploadedAtTheRateAndHasNoGapAfterAPause() {
         TieredBroker old = new TieredBroker(2_000);
         old.write(200);

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import static io.lograft.broker.remote.restore.RestoreException.await;
 
+import io.lograft.broker.concurrent.GracePeriod;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -33,6 +34,9 @@ public final class TakenOverKeys {
     private final long delayMs;
     private volatile long sweepAtMs = Long.MIN_VALUE;
 
+    /** Null until this broker has seen a take-over. */
+    private GracePeriod delay;
+
     /** Nothing is deleted until {@code delayMs} after the take-over, so a restore that went wrong can be repeated. */
     public TakenOverKeys(RestoreContext context, BrokerId self, long delayMs) {
         this.context = context;
@@ -55,10 +59,13 @@ public final class TakenOverKeys {
         ClusterImage image = context.image().get();
         Optional<OriginRecord> origin =
                 image.remote().origin().filter(known -> !known.takenOver().isEmpty());
-        return origin.isPresent()
-                && context.clock().nowMs() >= sweepAtMs
-                && context.clock().wallMs() - origin.get().takenOverMs() >= delayMs
-                && image.isFirstLive(self);
+        if (origin.isEmpty()) {
+            return false;
+        }
+        if (delay == null || delay.sinceWallMs() != origin.get().takenOverMs()) {
+            delay = GracePeriod.seen(delayMs, origin.get().takenOverMs(), context.clock());
+        }
+        return context.clock().nowMs() >= sweepAtMs && delay.isOver(context.clock()) && image.isFirstLive(self);
     }
 
     /** False if it has to be repeated. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.runtime;
 
+import io.lograft.broker.concurrent.GracePeriod;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
@@ -8,7 +9,10 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -24,6 +28,11 @@ final class DeletedTopics {
 
     private final RemoteContext context;
     private final long delayMs;
+
+    /** Every broker watches them, so that a change of the broker in charge does not begin them again. */
+    private final Map<DeletedTopicRecord, GracePeriod> delays = new HashMap<>();
+
+    private long watchedIndex = -1;
     private long nextStepMs = Long.MIN_VALUE;
 
     DeletedTopics(RemoteContext context, long delayMs) {
@@ -33,6 +42,10 @@ final class DeletedTopics {
 
     void tick(ClusterImage image) {
         Collection<DeletedTopicRecord> deleted = image.remote().deletedTopics().values();
+        if (image.index() != watchedIndex) {
+            watchedIndex = image.index();
+            watch(deleted);
+        }
         if (deleted.isEmpty()
                 || context.loop().clock().nowMs() < nextStepMs
                 || !image.isFirstLive(context.self().get().id())) {
@@ -41,9 +54,24 @@ final class DeletedTopics {
         long wallMs = context.loop().clock().wallMs();
         // Dates come first, as they need no store.
         deleted.stream()
-                .filter(topic -> topic.deletedMs() == 0 || topic.isPurging() || wallMs - topic.deletedMs() >= delayMs)
+                .filter(topic -> topic.deletedMs() == 0
+                        || topic.isPurging()
+                        || delays.get(topic).isOver(context.loop().clock()))
                 .min(Comparator.comparingLong(DeletedTopicRecord::deletedMs))
                 .ifPresent(topic -> take(step(image, topic, wallMs), topic));
+    }
+
+    /** A topic that was restored and deleted again has another record, and so a new delay. */
+    private void watch(Collection<DeletedTopicRecord> deleted) {
+        delays.keySet().retainAll(new HashSet<>(deleted));
+        for (DeletedTopicRecord topic : deleted) {
+            if (topic.deletedMs() != 0) {
+                delays.computeIfAbsent(
+                        topic,
+                        dated -> GracePeriod.seen(
+                                delayMs, dated.deletedMs(), context.loop().clock()));
+            }
+        }
     }
 
     private CompletableFuture<Void> step(ClusterImage image, DeletedTopicRecord topic, long wallMs) {

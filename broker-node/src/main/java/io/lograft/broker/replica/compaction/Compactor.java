@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,7 @@ public final class Compactor implements AutoCloseable {
     private final PartitionRegistry registry;
     private final Settings settings;
     private final Clock clock;
+    private final BooleanSupplier isClockSound;
     private final Figures figures;
     private final Workers thread;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -76,10 +78,16 @@ public final class Compactor implements AutoCloseable {
     private final Map<PartitionId, SetAside> setAside = new HashMap<>();
 
     public Compactor(
-            PartitionRegistry registry, Settings settings, Clock clock, Figures figures, Consumer<Throwable> fatal) {
+            PartitionRegistry registry,
+            Settings settings,
+            Clock clock,
+            BooleanSupplier isClockSound,
+            Figures figures,
+            Consumer<Throwable> fatal) {
         this.registry = registry;
         this.settings = settings;
         this.clock = clock;
+        this.isClockSound = isClockSound;
         this.figures = figures;
         this.thread = new Workers("compact", 1, fatal);
         this.throttle = new Throttle(settings.bytesPerSecondMax());
@@ -139,10 +147,10 @@ public final class Compactor implements AutoCloseable {
 
     private List<Candidate> candidates() throws InterruptedException {
         Map<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> asked = new LinkedHashMap<>();
+        long agesAtMs = agesAtMs(clock.wallMs(), isClockSound.getAsBoolean());
         for (PartitionRuntime partition : registry.all()) {
             asked.put(
-                    partition,
-                    partition.withLog((log, highWatermark) -> log.compactionPlan(highWatermark, clock.wallMs())));
+                    partition, partition.withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
         }
         List<Candidate> candidates = new ArrayList<>();
         for (Map.Entry<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : asked.entrySet()) {
@@ -157,6 +165,11 @@ public final class Compactor implements AutoCloseable {
         }
         setAside.keySet().removeIf(id -> registry.find(id).isEmpty());
         return candidates;
+    }
+
+    /** While the clock cannot be trusted, plans are made as if no record had any age. */
+    private static long agesAtMs(long wallMs, boolean isSound) {
+        return isSound ? wallMs : 0;
     }
 
     /** Waits for a loop's answer; empty where the replica has stopped, or this thread is to stop. */
@@ -209,16 +222,20 @@ public final class Compactor implements AutoCloseable {
     private long runOnce(PartitionRuntime partition) throws IOException, InterruptedException {
         long startMs = clock.nowMs();
         long wallMs = clock.wallMs();
+        boolean isSound = isClockSound.getAsBoolean();
         KeyHasher hasher = new KeyHasher(random.nextLong(), random.nextLong());
         Compaction.Means means =
                 new Compaction.Means(settings.mapBytesMax(), settings.bufferBytes(), host(partition), hasher);
-        Optional<Compaction> begun =
-                answered(partition.withLog((log, highWatermark) -> log.compactionPlan(highWatermark, wallMs)
+        Optional<Compaction> begun = answered(partition.withLog(
+                (log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs(wallMs, isSound))
                         .filter(plan -> plan.end() > plan.dirtyFrom() || plan.isDue())
                         .map(plan -> log.beginCompaction(plan, wallMs, means))
                         .orElse(null)));
         if (begun.isEmpty()) {
             return -1;
+        }
+        if (!isSound) {
+            begun.get().keepTombstones();
         }
         Compaction.Result result = begun.get().run();
         if (!result.isDone()) {

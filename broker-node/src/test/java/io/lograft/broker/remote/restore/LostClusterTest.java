@@ -217,6 +217,24 @@ final class LostClusterTest {
     }
 
     @Test
+    void aJumpOfAllClocksDoesNotShortenTheDelayOfATakeOver() {
+        run(from(URL).setTakeOver(true));
+        RestoreRig.backUp(second, List.of());
+        TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 60_000);
+        sweeper.sweepIfDue(Runnable::run);
+        List<String> before = keys(second, "cluster/", "");
+
+        second.clockAheadMs = 86_400_000;
+        second.pass(50_000);
+        sweeper.sweepIfDue(Runnable::run);
+
+        assertThat(keys(second, "cluster/", "")).isEqualTo(before);
+        second.pass(10_000);
+        sweeper.sweepIfDue(Runnable::run);
+        assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
+    }
+
+    @Test
     void aBackupFromBeforeTheRestoreDoesNotReplaceTheOriginals() {
         RestoreRig.backUp(second, List.of());
         second.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("early")), List.of()));
