@@ -2,6 +2,7 @@
 #
 #   make check            compile with Error Prone, linters, rules, unit tests
 #   make sim SEED=42      replay one run of the simulator; SEEDS=1000 runs that many fresh ones
+#   make sim-combined     only the simulation of all features together, with SEED or SEEDS as well
 #   make model            the replication protocol in a model checker (docs/model)
 #   make it               the tests with real processes; as root also those with faults of the network
 #   make kafka-suite      Kafka's own integration tests against Lograft (TESTS=org.apache.kafka.tools.TopicCommandTest: one class)
@@ -45,7 +46,7 @@ COMMA := ,
 SEED_OR_FRESH := $(or $(SEED),$(shell date +%s))
 QUIET_IF_NONE := -Dsurefire.failIfNoSpecifiedTests=false
 
-.PHONY: dist deb install install-test fmt check test sim model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-transactions bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact bench-overload bench-endurance
+.PHONY: dist deb install install-test fmt check test sim sim-combined model it it-large kafka-suite soak formation fuzz bench bench-kafka bench-failover bench-start bench-console bench-join bench-transactions bench-many profile proto-lint conformance docker-image clean bench-restart damage bench-compact bench-overload bench-endurance
 
 dist:
 	packaging/dist
@@ -79,6 +80,9 @@ test:
 
 sim:
 	$(MVN) test -pl broker-node -am -Dtest='*Simulation*' $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
+
+sim-combined:
+	$(MVN) test -pl broker-node -am -Dtest=CombinedSimulationTest $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
 
 model:
 	docs/model/check.sh

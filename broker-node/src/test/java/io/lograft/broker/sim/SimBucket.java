@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * The object store that all brokers of a run share. It keeps what it has stored, but it refuses calls, loses answers,
  * stalls, and carries out calls after their callers have given up.
  */
-final class SimBucket {
+public final class SimBucket {
     private static final int TIME_LIMIT_MS = 3_000;
     private static final int LATE_MS_MAX = 8_000;
 
@@ -36,7 +36,8 @@ final class SimBucket {
     }
 
     private final SimWorld world;
-    private final TieringChecker checker;
+    private final Consumer<String> stored;
+    private final Consumer<String> deleted;
     private final MemoryStore objects;
     private Trouble trouble = Trouble.NONE;
     private double troubledShare;
@@ -47,14 +48,16 @@ final class SimBucket {
     private int lateCalls;
     private Consumer<String> observer = call -> {};
 
-    SimBucket(SimWorld world, MemoryStore objects, TieringChecker checker) {
+    /** Tells the keys that it has stored, and those that it is about to delete. */
+    public SimBucket(SimWorld world, MemoryStore objects, Consumer<String> stored, Consumer<String> deleted) {
         this.world = world;
         this.objects = objects;
-        this.checker = checker;
+        this.stored = stored;
+        this.deleted = deleted;
     }
 
     /** Draws the trouble that calls have from now on. */
-    void changeTrouble(int brokerCount) {
+    public void changeTrouble(int brokerCount) {
         Trouble[] all = Trouble.values();
         trouble = world.chance(0.4) ? Trouble.NONE : all[world.between(1, all.length - 1)];
         troubledShare = world.chance(0.5) ? 1 : 0.2;
@@ -68,7 +71,7 @@ final class SimBucket {
         troubledBroker = 0;
     }
 
-    void heal() {
+    public void heal() {
         trouble = Trouble.NONE;
     }
 
@@ -88,7 +91,7 @@ final class SimBucket {
     }
 
     /** A call takes place even if its process ends. Only the answer needs the process. */
-    StoreCalls callsOf(SimProcess process) {
+    public StoreCalls callsOf(SimProcess process) {
         return new Client(process.id(), process.threads().workers("store", 2));
     }
 
@@ -105,7 +108,7 @@ final class SimBucket {
         public CompletableFuture<Void> put(String key, List<ByteBuffer> parts) {
             return send("put " + key, () -> {
                 objects.put(key, parts);
-                checker.stored(key);
+                stored.accept(key);
                 return null;
             });
         }
@@ -128,7 +131,7 @@ final class SimBucket {
         @Override
         public CompletableFuture<Void> delete(List<String> keys) {
             return send("delete " + keys, () -> {
-                keys.forEach(checker::deleted);
+                keys.forEach(deleted);
                 objects.delete(keys);
                 return null;
             });

@@ -91,7 +91,7 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
     public void sendMessage(Q message) {
         up.send(() -> atServer.onMessage(message));
         if (message instanceof ConsultRequest questions && server != null && client.isAlive()) {
-            cluster.transactions().orElseThrow().consulted(server.id(), questions);
+            cluster.transactions().ifPresent(run -> run.consulted(server.id(), questions));
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * A client's connection to the leader of one partition. Until the faults heal, a request may reach another broker, its
  * answer may be lost, and it may arrive long after the client has given up and connected again.
  */
-final class SimClientLink {
+public final class SimClientLink {
     private static final int LATE_MS_MAX = 4_000;
     private static final int WATCH_MS = 50;
 
@@ -32,13 +32,13 @@ final class SimClientLink {
      * @param connection the broker's number for the connection that it came by
      * @param isOfEarlierLeader the client has given it up, and the partition has had an election since it was sent
      */
-    record Arrival(SimProcess process, long connection, boolean isOfEarlierLeader) {
+    public record Arrival(SimProcess process, long connection, boolean isOfEarlierLeader) {
         SimTransactionHost host() {
             return process.transactions();
         }
     }
 
-    SimClientLink(SimCluster cluster, PartitionId partition, double mishapChance) {
+    public SimClientLink(SimCluster cluster, PartitionId partition, double mishapChance) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.partition = partition;
@@ -50,12 +50,12 @@ final class SimClientLink {
         stayChance = 1;
     }
 
-    void close() {
+    public void close() {
         process = null;
     }
 
     /** Sends a request once. The answer comes once, and is empty if the client has waited in vain. */
-    <R> void send(Function<Arrival, CompletableFuture<R>> request, Consumer<Optional<R>> answer) {
+    public <R> void send(Function<Arrival, CompletableFuture<R>> request, Consumer<Optional<R>> answer) {
         connect();
         if (process == null) {
             world.after(world.between(50, 500), () -> answer.accept(Optional.empty()));

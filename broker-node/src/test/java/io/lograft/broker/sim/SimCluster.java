@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** One run: brokers, quorum, clients and faults, all from one seed. */
-final class SimCluster {
+public final class SimCluster {
     private static final String TOPIC = "events";
     private static final long START_LIMIT_MS = 20_000;
     private static final long REST_LIMIT_MS = 90_000;
@@ -57,6 +57,7 @@ final class SimCluster {
     private final TransactionChecker transactionChecker = new TransactionChecker();
     private final SimWorkload workload;
     private final Mutation mutation;
+    private final Optional<SimTenant> tenant;
     private FlushMode wantedMode;
     private final int minimum;
     private final boolean changesSettings;
@@ -83,6 +84,7 @@ final class SimCluster {
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
     private boolean isHealed;
+    private boolean isLost;
     private long followerBatches;
     private long clockAheadMsMin;
     private long clockAheadMsMax;
@@ -92,20 +94,30 @@ final class SimCluster {
     }
 
     SimCluster(long seed, SimWorkload workload, Mutation mutation, boolean traced) {
-        this.workload = workload;
         // Scrambled, as the first draws of neighbouring seeds are nearly the same.
-        this.world = new SimWorld(new SplittableRandom(seed).nextLong(), traced);
+        this(seed, new SimWorld(new SplittableRandom(seed).nextLong(), traced), workload, mutation, Optional.empty());
+    }
+
+    /** A cluster with the safe defaults and one disk for each broker. It may share its world with other clusters. */
+    public SimCluster(SimWorld world, SimTenant tenant) {
+        this(0, world, SimWorkload.OF_A_TENANT, Mutation.NONE, Optional.of(tenant));
+    }
+
+    private SimCluster(long seed, SimWorld world, SimWorkload workload, Mutation mutation, Optional<SimTenant> tenant) {
+        this.workload = workload;
+        this.world = world;
+        this.tenant = tenant;
         this.network = new SimNetwork(world);
         this.checker = new SimChecker(this);
         this.mutation = mutation;
-        FlushMode drawn = world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
+        FlushMode drawn = tenant.isPresent() || world.chance(0.75) ? FlushMode.COMMIT : FlushMode.OS;
         boolean isPlain = mutation == Mutation.NONE && workload == SimWorkload.PLAIN;
         boolean isRunOfTails = workload.hasRemoteStorage()
                 ? seed % REMOTE_RUNS_PER_TAIL_LOSSES == 2
                 : !compacts() && seed % RUNS_PER_TAIL_LOSSES == 5;
         this.losesTails = mutation == Mutation.NONE ? isRunOfTails : mutation.concernsTails();
         this.wantedMode = losesTails ? FlushMode.OS : drawn;
-        this.minimum = world.chance(0.85) ? 2 : 1;
+        this.minimum = tenant.isPresent() || world.chance(0.85) ? 2 : 1;
         this.retention = new RetentionConfig(
                 world.chance(0.3) ? world.between(500, 10_000) : -1,
                 world.chance(0.3) ? world.between(1_000, 20_000) : -1);
@@ -114,8 +126,9 @@ final class SimCluster {
                 mutation == Mutation.NONE ? seed % RUNS_PER_REASSIGNMENTS == 3 : mutation.concernsReassignments();
         this.replicasMin = !reassigns ? REPLICAS : world.chance(0.6) ? 2 : 1;
         int brokers = reassigns ? Math.max(drawnBrokers, world.between(3, 5)) : drawnBrokers;
-        boolean hasSeveralDisks =
-                mutation == Mutation.NONE ? world.chance(0.3) : mutation == Mutation.MOVED_COPY_DROPPED;
+        boolean hasSeveralDisks = mutation == Mutation.NONE
+                ? tenant.isEmpty() && world.chance(0.3)
+                : mutation == Mutation.MOVED_COPY_DROPPED;
         for (int id = 1; id <= brokers; id++) {
             machines.add(new SimMachine(this, id, hasSeveralDisks ? world.between(2, 3) : 1));
         }
@@ -149,9 +162,7 @@ final class SimCluster {
     }
 
     private SimReport runThrough(Runnable faults) {
-        machines.forEach(SimMachine::start);
-
-        await("the brokers to start", () -> liveBrokers() == machines.size());
+        start();
         transactions.ifPresent(this::prepare);
         queues.ifPresent(some -> await("the queue to be created", some::create));
         await("the topic to be made", this::makeTopic);
@@ -170,12 +181,33 @@ final class SimCluster {
         return new SimReport(world.nowMs(), world.steps(), checker.acknowledgedBatches(), commits, world.digest());
     }
 
+    /** Returns when all brokers are live. */
+    public void start() {
+        machines.forEach(SimMachine::start);
+        await("the brokers to start", () -> liveBrokers() == machines.size());
+    }
+
+    /** Faults strike from now on. What they have broken stays so until it is mended. */
+    public void strikeUntil(long endMs) {
+        new SimFaults(this, endMs).begin();
+    }
+
+    /** All machines lose their power, and never start again. */
+    public void lose() {
+        isLost = true;
+        machines.forEach(SimMachine::losePower);
+    }
+
+    public boolean isLost() {
+        return isLost;
+    }
+
     private void sufferFaults() {
         long faultsEndMs = world.nowMs() + world.between(8_000, 30_000);
         if (hasGroups) {
             beginGroups(faultsEndMs - world.nowMs());
         }
-        new SimFaults(this, faultsEndMs).begin();
+        strikeUntil(faultsEndMs);
         tiering.ifPresent(SimTiering::begin);
         if (reassigns) {
             SimOperator fresh = new SimOperator(this, faultsEndMs, replicasMin);
@@ -411,11 +443,11 @@ final class SimCluster {
 
     // ---- the end
 
-    void restartLater(SimMachine machine) {
+    public void restartLater(SimMachine machine) {
         world.after(world.between(50, 6_000), machine::start);
     }
 
-    private void heal() {
+    public void heal() {
         world.trace(() -> "HEALED");
         isHealed = true;
         network.healAll();
@@ -449,15 +481,19 @@ final class SimCluster {
                 throw hanging.orElseGet(
                         () -> new SimulationFailure("no rest within " + restMs + " ms after the faults: " + unrest));
             }
-            // A fault may have left a broker stopping, or running without one of its disks.
-            machines.stream()
-                    .filter(machine ->
-                            machine.isRunning() && !machine.process().storages().isComplete())
-                    .forEach(SimMachine::crash);
-            machines.forEach(SimMachine::start);
-            machines.forEach(SimMachine::healDisk);
-            network.healAll();
+            mend();
         }
+    }
+
+    /** A fault may have left a broker stopping, or running without one of its disks. */
+    public void mend() {
+        machines.stream()
+                .filter(machine ->
+                        machine.isRunning() && !machine.process().storages().isComplete())
+                .forEach(SimMachine::crash);
+        machines.forEach(SimMachine::start);
+        machines.forEach(SimMachine::healDisk);
+        network.healAll();
     }
 
     private Optional<SimulationFailure> hanging() {
@@ -509,7 +545,7 @@ final class SimCluster {
         return network;
     }
 
-    SimQuorum quorum() {
+    public SimQuorum quorum() {
         return quorum;
     }
 
@@ -519,6 +555,10 @@ final class SimCluster {
 
     SimWorkload workload() {
         return workload;
+    }
+
+    Optional<SimTenant> tenant() {
+        return tenant;
     }
 
     Mutation mutation() {
@@ -598,7 +638,7 @@ final class SimCluster {
         return compactions;
     }
 
-    int size() {
+    public int size() {
         return machines.size();
     }
 
@@ -607,7 +647,14 @@ final class SimCluster {
     }
 
     /** All partitions; none while the users' topic is being made anew. */
-    List<PartitionId> partitions() {
+    public List<PartitionId> partitions() {
+        if (tenant.isPresent()) {
+            return quorum.image().topics().stream()
+                    .flatMap(topic -> topic.partitions().stream()
+                            .map(partition -> new PartitionId(topic.id(), partition.partition())))
+                    .sorted()
+                    .toList();
+        }
         return partitions.isEmpty()
                 ? List.of()
                 : Stream.concat(partitions.stream(), internalPartitions().stream())
@@ -619,12 +666,12 @@ final class SimCluster {
         return partitions;
     }
 
-    SimMachine machine(int id) {
+    public SimMachine machine(int id) {
         return machines.get(id - 1);
     }
 
     /** The process of that broker; null while none runs. */
-    SimProcess process(int id) {
+    public SimProcess process(int id) {
         return id < 1 ? null : machine(id).process();
     }
 
@@ -647,7 +694,7 @@ final class SimCluster {
         return wantedMode;
     }
 
-    boolean isHealed() {
+    public boolean isHealed() {
         return isHealed;
     }
 

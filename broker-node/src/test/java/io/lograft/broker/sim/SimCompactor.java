@@ -10,6 +10,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ final class SimCompactor {
     /** Looks at one replica after the other, for as long as the process lives. */
     void begin() {
         world.after(world.between(20, 400), () -> {
-            List<ReplicaWatch> replicas = List.copyOf(process.replicas());
+            List<PartitionRuntime> replicas = replicas();
             if (!replicas.isEmpty()) {
                 new Run(replicas.get(world.between(0, replicas.size() - 1))).plan();
             } else if (process.isAlive()) {
@@ -43,17 +44,30 @@ final class SimCompactor {
         });
     }
 
+    private List<PartitionRuntime> replicas() {
+        if (cluster.tenant().isEmpty()) {
+            return process.replicas().stream().map(ReplicaWatch::runtime).toList();
+        }
+        return process.member().registry().all().stream()
+                .filter(replica ->
+                        process.isAlive() && replica.log().compactionPlan(0, 0).isPresent())
+                .sorted(Comparator.comparing(PartitionRuntime::id))
+                .toList();
+    }
+
     /** One compaction of one replica. */
     private final class Run implements Compaction.Host {
-        private final ReplicaWatch replica;
+        private final String replica;
+        private final Optional<ReplicaWatch> watch;
         private final PartitionRuntime partition;
         private Compaction compaction;
         private Compaction.Result result;
         private IOException failedSwap;
 
-        Run(ReplicaWatch replica) {
-            this.replica = replica;
-            this.partition = replica.runtime();
+        Run(PartitionRuntime partition) {
+            this.replica = process.id() + "/" + cluster.nameOf(partition.id());
+            this.watch = Optional.ofNullable(process.replica(partition.id()));
+            this.partition = partition;
         }
 
         void plan() {
@@ -82,7 +96,11 @@ final class SimCompactor {
             KeyHasher hasher = new KeyHasher(world.nextLong(), world.nextLong());
             compaction = log.beginCompaction(
                     due.get(), wallMs(), new Compaction.Means(mapBytes, BUFFER_BYTES, this, hasher));
-            cluster.compactions().compacts(replica.partition(), due.get().end());
+            long end = due.get().end();
+            cluster.tenant()
+                    .ifPresentOrElse(
+                            tenant -> tenant.compacts(partition.id(), end),
+                            () -> cluster.compactions().compacts(partition.id(), end));
             return true;
         }
 
@@ -101,7 +119,7 @@ final class SimCompactor {
                 return false;
             }
             world.trace(() -> replica + " has compacted: " + result);
-            replica.verifyRecords();
+            watch.ifPresent(ReplicaWatch::verifyRecords);
             return result.isDone();
         }
 

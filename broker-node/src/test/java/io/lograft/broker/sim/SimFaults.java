@@ -52,6 +52,8 @@ final class SimFaults {
     }
 
     private static final int TOPICS_MAX = 4;
+    private static final List<Fault> NEED_WATCHED_REPLICAS =
+            List.of(Fault.FLIPPED_BIT, Fault.DAMAGE_IS_READ, Fault.DELETE_RECORDS, Fault.TOPIC_ANEW);
 
     private final SimCluster cluster;
     private final SimWorld world;
@@ -77,6 +79,9 @@ final class SimFaults {
 
     /** Together with lost tails the loss of a disk would leave the choice of a leader to an operator. */
     private boolean isOfThisRun(Fault fault) {
+        if (cluster.tenant().isPresent() && NEED_WATCHED_REPLICAS.contains(fault)) {
+            return false;
+        }
         return switch (fault) {
             case WIPE, FLIPPED_BIT, DAMAGE_IS_READ -> !cluster.losesTails();
             case OLD_COPY -> !cluster.losesTails() && !hasSeveralDisks();

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A broker's machine: its disk, its clock, and the process that runs on it, if one does. */
-final class SimMachine {
+public final class SimMachine {
     private static final long WALL_MS = 1_700_000_000_000L;
     private static final int FSYNC_MS_MAX = 8;
 
@@ -83,7 +83,7 @@ final class SimMachine {
     // ---- life and death
 
     void start() {
-        if (process != null) {
+        if (process != null || cluster.isLost()) {
             return;
         }
         world.trace(() -> "broker " + id + " starts");
@@ -124,7 +124,7 @@ final class SimMachine {
     }
 
     /** The process is killed; the page cache stays. */
-    void crash() {
+    public void crash() {
         if (process != null) {
             world.trace(() -> "broker " + id + " is killed");
             end(0);

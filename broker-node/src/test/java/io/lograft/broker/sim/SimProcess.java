@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** One life of a broker: the real {@link ClusterMember} and controller, on simulated threads, disks and channels. */
-final class SimProcess implements SimThreads.Processor {
+public final class SimProcess implements SimThreads.Processor {
     private static final String HOST = "sim";
     private static final List<VoterAddress> VOTERS = IntStream.rangeClosed(1, SimQuorum.VOTERS)
             .mapToObj(id -> new VoterAddress(new BrokerId(id), HOST, id, id))
@@ -53,7 +53,7 @@ final class SimProcess implements SimThreads.Processor {
     private final LogStorages storages;
     private final ProcessWatch watch;
     private final ClusterMember member;
-    private final SimFront front;
+    private final Optional<SimFront> front;
     private final Optional<SimTransactionHost> transactions;
     private final Optional<SimQueueHost> queues;
     private final Executor requests;
@@ -86,8 +86,8 @@ final class SimProcess implements SimThreads.Processor {
                         BrokerMetrics.NONE,
                         (voters, stalled) -> {},
                         cause -> fatal = cause),
-                watch.interceptors());
-        front = new SimFront(cluster, this);
+                cluster.tenant().isPresent() ? ClusterMember.Interceptors.NONE : watch.interceptors());
+        front = cluster.tenant().isPresent() ? Optional.empty() : Optional.of(new SimFront(cluster, this));
         transactions =
                 cluster.hasTransactions() ? Optional.of(new SimTransactionHost(cluster, this)) : Optional.empty();
         queues = cluster.queues().map(run -> new SimQueueHost(cluster, this));
@@ -98,16 +98,19 @@ final class SimProcess implements SimThreads.Processor {
                 threads.loop("controller", machine.clock()),
                 member.peers(),
                 id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
-        services = Stream.concat(
+        services = Stream.of(
                         Stream.of(controller.service(), member.followers()),
-                        Stream.concat(
-                                transactions.stream().map(SimTransactionHost::peerService),
-                                queues.stream().map(SimQueueHost::peerService)))
+                        transactions.stream().map(SimTransactionHost::peerService),
+                        queues.stream().map(SimQueueHost::peerService),
+                        cluster.tenant().stream().flatMap(tenant -> tenant.start(this).stream()))
+                .flatMap(some -> some)
                 .map(BindableService::bindService)
                 .toList();
-        watch.begin();
+        if (cluster.tenant().isEmpty()) {
+            watch.begin();
+        }
         member.start();
-        if (cluster.compacts()) {
+        if (cluster.compacts() || cluster.tenant().isPresent()) {
             new SimCompactor(cluster, this).begin();
         }
     }
@@ -177,7 +180,7 @@ final class SimProcess implements SimThreads.Processor {
         return resumeAtMs > world.nowMs();
     }
 
-    void pauseUntil(long timeMs) {
+    public void pauseUntil(long timeMs) {
         resumeAtMs = timeMs;
     }
 
@@ -198,7 +201,7 @@ final class SimProcess implements SimThreads.Processor {
     }
 
     /** Runs a client's request, unless the process ends before. */
-    void serve(Runnable request) {
+    public void serve(Runnable request) {
         requests.execute(request);
     }
 
@@ -252,11 +255,11 @@ final class SimProcess implements SimThreads.Processor {
 
     // ---- its parts
 
-    int id() {
+    public int id() {
         return machine.id();
     }
 
-    BrokerId brokerId() {
+    public BrokerId brokerId() {
         return new BrokerId(machine.id());
     }
 
@@ -273,7 +276,7 @@ final class SimProcess implements SimThreads.Processor {
         return machine;
     }
 
-    SimThreads threads() {
+    public SimThreads threads() {
         return threads;
     }
 
@@ -281,7 +284,7 @@ final class SimProcess implements SimThreads.Processor {
         return storages;
     }
 
-    ClusterMember member() {
+    public ClusterMember member() {
         return member;
     }
 
@@ -289,8 +292,9 @@ final class SimProcess implements SimThreads.Processor {
         return watch;
     }
 
+    /** A tenant brings its own. */
     SimFront front() {
-        return front;
+        return front.orElseThrow();
     }
 
     /** Only in runs with transactions. */

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * controller; commands are carried out in one order by the real decisions. Its own log is taken for safe. A command that
  * was under way when the controller changed is carried out or lost, and nobody hears which.
  */
-final class SimQuorum {
+public final class SimQuorum {
     private static final String CLUSTER = "sim";
     static final int VOTERS = 3;
     private static final int LATE_MS_MAX = 4_000;
@@ -50,20 +50,24 @@ final class SimQuorum {
         this.world = cluster.world();
         this.mistakes = new SimMistakenQuorum(cluster.mutation());
         carryOut(new MetadataCommand.FormCluster(
-                CLUSTER,
+                cluster.tenant().map(SimTenant::clusterId).orElse(CLUSTER),
                 cluster.workload().hasCoordinators() || cluster.workload().hasRemoteStorage()
                         ? MetadataVersion.LATEST
                         : 1));
         world.after(CHECK_MS, this::check);
     }
 
-    ClusterImage image() {
+    public ClusterImage image() {
         return image;
     }
 
     // ---- elections
 
     private void check() {
+        if (cluster.isLost()) {
+            current = null;
+            return;
+        }
         world.after(CHECK_MS, this::check);
         if (current != null) {
             watch();
@@ -180,8 +184,8 @@ final class SimQuorum {
     }
 
     /** An administrator's command; empty where there is no controller. */
-    Optional<CommandReply> administer(MetadataCommand command) {
-        return current == null ? Optional.empty() : Optional.of(carryOut(command));
+    public Optional<CommandReply> administer(MetadataCommand command) {
+        return current == null || cluster.isLost() ? Optional.empty() : Optional.of(carryOut(command));
     }
 
     private CommandReply carryOut(MetadataCommand command) {
@@ -192,6 +196,18 @@ final class SimQuorum {
         image = records.isEmpty() ? image : image.apply(index, records);
         world.trace(() -> "metadata " + index + ": " + command + " -> "
                 + decision.reply().error() + " " + decision.reply().message() + " " + records);
+        if (cluster.tenant().isEmpty()) {
+            showCheckers(before, records);
+        } else if (!records.isEmpty()) {
+            cluster.tenant().get().metadataChanged(before, image);
+        }
+        if (!records.isEmpty() && current != null) {
+            current.voter().committed(records, image);
+        }
+        return decision.reply();
+    }
+
+    private void showCheckers(ClusterImage before, List<MetadataRecord> records) {
         for (UncleanElection election : UncleanElection.between(before, image, Optional.of(records))) {
             cluster.checker()
                     .uncleanLeader(
@@ -207,10 +223,6 @@ final class SimQuorum {
                 cluster.tierOf(pointer.id()).orElseThrow().committed(pointer);
             }
         }
-        if (!records.isEmpty() && current != null) {
-            current.voter().committed(records, image);
-        }
-        return decision.reply();
     }
 
     private void followMoves(PartitionImage before, MetadataRecord.PartitionRecord now) {

@@ -39,7 +39,7 @@ final class SimTiering {
         this.world = cluster.world();
         MemoryStore objects = new MemoryStore();
         this.checker = new TieringChecker(cluster, objects);
-        this.bucket = new SimBucket(world, objects, checker);
+        this.bucket = new SimBucket(world, objects, checker::stored, checker::deleted);
         this.settings = new RemoteLogs.Settings(
                 new RemoteLimits(
                         world.between(600, 4_000),

@@ -12,6 +12,7 @@ import io.lograft.model.BrokerId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 
 /** The {@link SimQuorum} as one process sees it, which may be out of date. The set of voters never changes. */
 final class SimVoter implements Quorum {
@@ -69,7 +70,10 @@ final class SimVoter implements Quorum {
 
     @Override
     public CompletableFuture<Long> barrier() {
-        throw new UnsupportedOperationException("simulated clients reach replicas directly");
+        return submit(new MetadataCommand.NoOp())
+                .thenCompose(reply -> reply.isOk()
+                        ? CompletableFuture.completedFuture(image.index())
+                        : CompletableFuture.failedFuture(new TimeoutException(reply.message())));
     }
 
     @Override

@@ -23,7 +23,9 @@ enum SimWorkload {
     /** As {@link #TRANSACTIONS}, in such a topic. */
     TIERED_TRANSACTIONS,
     /** As {@link #COMPACTED}, with a backup in remote storage. */
-    BACKED_UP;
+    BACKED_UP,
+    /** Whatever a {@link SimTenant} brings. */
+    OF_A_TENANT;
 
     boolean hasRemoteStorage() {
         return this == TIERED || this == TIERED_TRANSACTIONS || this == BACKED_UP;
@@ -54,6 +56,6 @@ enum SimWorkload {
 
     /** True if the clients' work needs internal topics besides their own partition. */
     boolean hasCoordinators() {
-        return hasTransactions() || hasQueue();
+        return hasTransactions() || hasQueue() || this == OF_A_TENANT;
     }
 }

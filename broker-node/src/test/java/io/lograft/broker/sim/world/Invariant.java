@@ -104,6 +104,14 @@ public enum Invariant {
     /** After a sweep the bucket has only what the manifests name. */
     NO_LEFTOVERS,
 
+    // ---- restores
+    /** A restore brings back each topic of the backup, and each partition up to its last upload. */
+    UPLOADS_RESTORED,
+    /** A restore that is repeated after each failure comes to an end. */
+    RESTORE_ENDS,
+    /** A stage has one committed result for each record of its input. */
+    EXACTLY_ONCE,
+
     /** A check in the product's own code holds. */
     SELF_CHECK;
 

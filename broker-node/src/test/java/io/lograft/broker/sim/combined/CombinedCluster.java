@@ -1,0 +1,141 @@
+package io.lograft.broker.sim.combined;
+
+import io.grpc.BindableService;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.sim.SimCluster;
+import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.SimTenant;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** The life of one cluster in a run, as its clients and operators see it. */
+final class CombinedCluster implements SimTenant {
+    private final CombinedRun run;
+    private final SimWorld world;
+    private final int number;
+    private final Map<Integer, CombinedBroker> brokers = new HashMap<>();
+    private final SimCluster sim;
+
+    /** {@code number} is 1 for the first cluster of the run. */
+    CombinedCluster(CombinedRun run, int number) {
+        this.run = run;
+        this.world = run.world();
+        this.number = number;
+        this.sim = new SimCluster(world, this);
+    }
+
+    @Override
+    public String clusterId() {
+        return "sim-" + number;
+    }
+
+    @Override
+    public List<BindableService> start(SimProcess process) {
+        CombinedBroker broker = new CombinedBroker(run, process);
+        brokers.put(process.id(), broker);
+        List<BindableService> services = new ArrayList<>(broker.services());
+        run.parts().forEach(part -> services.addAll(part.wire(broker)));
+        return services;
+    }
+
+    @Override
+    public void metadataChanged(ClusterImage before, ClusterImage now) {
+        run.ledger().metadataChanged(before, now);
+    }
+
+    @Override
+    public void compacts(PartitionId partition, long end) {
+        run.ledger().compacts(partition, end);
+    }
+
+    // ---- for clients
+
+    /** A client's timer, which ends with the cluster. */
+    void after(long delayMs, Runnable action) {
+        world.after(delayMs, () -> {
+            if (!sim.isLost()) {
+                action.run();
+            }
+        });
+    }
+
+    /** Returns false if there is no controller, or if it refuses. */
+    boolean administer(MetadataCommand command) {
+        return sim.quorum().administer(command).filter(CommandReply::isOk).isPresent();
+    }
+
+    /** The metadata as the quorum has them. */
+    ClusterImage image() {
+        return sim.quorum().image();
+    }
+
+    /** Those of the topic that has this name now, if one has. */
+    List<Incarnation> partitions(String topic) {
+        return image().topic(topic).map(CombinedTopics::partitions).orElse(List.of()).stream()
+                .map(run.ledger()::incarnation)
+                .toList();
+    }
+
+    /** False once the topic is deleted, even if it has been restored since. */
+    boolean has(Incarnation partition) {
+        return image().partition(partition.id()).isPresent()
+                && run.ledger().incarnation(partition.id()).equals(partition);
+    }
+
+    /** Empty while there is no such partition. */
+    OptionalInt leaderEpoch(PartitionId partition) {
+        return image().partition(partition).stream()
+                .mapToInt(PartitionImage::leaderEpoch)
+                .findFirst();
+    }
+
+    /** The partition whose leader coordinates a key. Empty until its topic is created. */
+    Optional<PartitionId> coordinator(InternalTopic topic, String key) {
+        return image().topic(topic.topicName())
+                .map(found -> new PartitionId(
+                        found.id(),
+                        CoordinatorTopic.partitionOf(key, found.partitions().size())));
+    }
+
+    CombinedBroker broker(SimProcess process) {
+        return brokers.get(process.id());
+    }
+
+    /** Empty if the broker that was drawn is down. */
+    Optional<CombinedBroker> anyBroker() {
+        return Optional.ofNullable(sim.process(world.between(1, sim.size()))).map(this::broker);
+    }
+
+    /** Kills a broker's process. It starts again a few seconds later. */
+    void kill(int broker) {
+        sim.machine(broker).crash();
+        sim.restartLater(sim.machine(broker));
+    }
+
+    boolean isHealed() {
+        return sim.isHealed();
+    }
+
+    int number() {
+        return number;
+    }
+
+    SimCluster sim() {
+        return sim;
+    }
+
+    CombinedRun run() {
+        return run;
+    }
+}

@@ -1,0 +1,81 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadStart;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * The answer to one read of committed records.
+ *
+ * @param nextOffset where the reader continues
+ * @param lastEpoch of the batch before that offset
+ */
+record Fetched(
+        List<SeenRecord> records,
+        long nextOffset,
+        int lastEpoch,
+        long lastStableOffset,
+        long highWatermark,
+        Optional<FetchVerdict.Refused> refusal) {
+    private static final int BYTES_MAX = 2_000;
+
+    /** Waits for the verdict and for a download, but not for new records. */
+    static CompletableFuture<Fetched> by(
+            PartitionReader reader, PartitionId partition, ReadStart start, Executor loop) {
+        Read read = new Read(start);
+        read.cursor = reader.open(partition, start, loop, read::proceed);
+        read.proceed();
+        return read.answer;
+    }
+
+    private static final class Read {
+        private final ReadStart start;
+        private final CompletableFuture<Fetched> answer = new CompletableFuture<>();
+        private ReadCursor cursor;
+        private long nextOffset;
+        private int lastEpoch;
+
+        Read(ReadStart start) {
+            this.start = start;
+            this.nextOffset = start.offset();
+            this.lastEpoch = start.lastReadEpoch();
+        }
+
+        void proceed() {
+            if (answer.isDone() || !cursor.isJudged()) {
+                return;
+            }
+            List<SeenRecord> records = cursor.look() ? read() : List.of();
+            if (nextOffset > start.offset() || cursor.refusal().isPresent() || !cursor.isBehind()) {
+                cursor.close();
+                answer.complete(new Fetched(
+                        records,
+                        nextOffset,
+                        lastEpoch,
+                        cursor.lastStableOffset(),
+                        cursor.highWatermark(),
+                        cursor.refusal()));
+            }
+        }
+
+        private List<SeenRecord> read() {
+            try (ReadBuffers.Loan loan = ReadBuffers.onHeap().loan()) {
+                ReadCursor.Batches batches = cursor.read(BYTES_MAX, Integer.MAX_VALUE, loan);
+                List<SeenRecord> records = SeenRecord.in(batches.slices(), header -> {
+                    nextOffset = header.nextOffset();
+                    lastEpoch = header.leaderEpoch();
+                    return !batches.aborted().covers(header);
+                });
+                records.removeIf(record -> record.offset() < start.offset());
+                return records;
+            }
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What was written, acknowledged, committed and uploaded in a run, and so what each partition must have. A restore cuts
+ * a partition at an end. That end must not be below the last committed upload, and only the records beyond it are lost.
+ */
+final class Ledger {
+    private final CombinedRun run;
+    private final List<Write> writes = new ArrayList<>();
+    private final Map<PartitionId, History> histories = new HashMap<>();
+    /** The name that each topic was created with. */
+    private final Map<TopicId, String> kinds = new HashMap<>();
+
+    /** The leader epochs from this one on continue at the end. */
+    private record Cut(int leaderEpoch, long end) {}
+
+    private static final class History {
+        final List<Write> writes = new ArrayList<>();
+        final List<Cut> cuts = new ArrayList<>();
+        long uploadedEnd;
+        long compactedBelow;
+    }
+
+    Ledger(CombinedRun run) {
+        this.run = run;
+    }
+
+    private History history(PartitionId partition) {
+        return histories.computeIfAbsent(partition, absent -> new History());
+    }
+
+    // ---- what clients do
+
+    Write write(Incarnation partition, String key, boolean isTombstone, Optional<Fate> transaction) {
+        Write write = new Write(writes.size(), partition, key, isTombstone, transaction);
+        writes.add(write);
+        history(partition.id()).writes.add(write);
+        return write;
+    }
+
+    /** One to three records. Keys repeat, and a compacted topic also gets tombstones. */
+    List<Write> batch(Incarnation partition, Optional<Fate> transaction) {
+        SimWorld world = run.world();
+        List<Write> batch = new ArrayList<>();
+        for (int count = world.between(1, 3); count > 0; count--) {
+            String key = "k" + world.between(0, world.chance(0.5) ? 4 : 40);
+            batch.add(write(partition, key, isCompacted(partition.id()) && world.chance(0.15), transaction));
+        }
+        return batch;
+    }
+
+    void acknowledged(List<Write> batch, long baseOffset, int leaderEpoch) {
+        for (int i = 0; i < batch.size(); i++) {
+            place(batch.get(i), baseOffset + i, leaderEpoch);
+            run.tally().count(Tally.Event.RECORD_ACKNOWLEDGED);
+        }
+    }
+
+    private void place(Write write, long offset, int leaderEpoch) {
+        if (write.offset < 0) {
+            write.offset = offset;
+            write.leaderEpoch = leaderEpoch;
+        } else if (write.offset != offset) {
+            run.fail(Invariant.R7, write + " is also at " + offset);
+        }
+    }
+
+    /** A reader of committed data has got a record. That decides a transaction whose outcome was unknown. */
+    void seen(PartitionId partition, SeenRecord record) {
+        Write write = writes.get(record.id());
+        if (!write.key.equals(record.key()) || !Objects.equals(write.value, record.value())) {
+            run.fail(Invariant.P4, "a reader gets " + record + " for " + write);
+        }
+        if (write.outcome() == Fate.Outcome.NOT_COMMITTED) {
+            run.fail(Invariant.NO_ABORTED_READ, "a reader gets " + write);
+        }
+        write.transaction.ifPresent(fate -> fate.outcome = Fate.Outcome.COMMITTED);
+        if (!kind(partition).equals(CombinedTopics.DEAD_LETTERS)) {
+            place(write, record.offset(), record.leaderEpoch());
+        }
+    }
+
+    // ---- what the cluster does
+
+    void compacts(PartitionId partition, long end) {
+        history(partition).compactedBelow = Math.max(history(partition).compactedBelow, end);
+        if (isCompacted(partition)) {
+            run.tally().count(Tally.Event.BACKUP_COMPACTED);
+        }
+    }
+
+    void metadataChanged(ClusterImage before, ClusterImage now) {
+        for (TopicImage topic : now.topics()) {
+            boolean isBack = kinds.putIfAbsent(topic.id(), topic.name()) != null
+                    && before.topic(topic.id()).isEmpty();
+            for (PartitionId partition : CombinedTopics.partitions(topic)) {
+                long end = now.remote().log(partition).extent().endOffset();
+                if (isBack) {
+                    cut(
+                            partition,
+                            new Cut(now.partition(partition).orElseThrow().leaderEpoch(), end));
+                } else if (end > history(partition).uploadedEnd) {
+                    run.tally().count(Tally.Event.UPLOAD_COMMITTED);
+                }
+                history(partition).uploadedEnd = end;
+            }
+        }
+    }
+
+    private void cut(PartitionId partition, Cut cut) {
+        History history = history(partition);
+        run.world().trace(() -> "RESTORED " + incarnation(partition) + ": " + cut);
+        if (cut.end() < history.uploadedEnd) {
+            run.fail(
+                    Invariant.UPLOADS_RESTORED,
+                    incarnation(partition) + " is restored up to " + cut.end() + ", and was uploaded up to "
+                            + history.uploadedEnd);
+        }
+        List<Write> before = history.writes.stream()
+                .filter(write -> write.offset < 0 || survives(write))
+                .toList();
+        history.cuts.add(cut);
+        List<Write> gone = before.stream().filter(write -> !survives(write)).toList();
+        if (gone.stream().anyMatch(write -> write.offset >= 0)) {
+            run.tally().count(Tally.Event.TAIL_LOST);
+        }
+        // A backup has its log's table only if compaction has not run ahead of it.
+        if (history.compactedBelow > cut.end()) {
+            Set<String> keys = gone.stream().map(write -> write.key).collect(Collectors.toSet());
+            before.forEach(write -> write.mayBeSuperseded |= keys.contains(write.key));
+        }
+        history.compactedBelow = 0;
+    }
+
+    // ---- what follows
+
+    Incarnation incarnation(PartitionId partition) {
+        return new Incarnation(partition, history(partition).cuts.size());
+    }
+
+    /** The name that the partition's topic was created with. */
+    String kind(PartitionId partition) {
+        return kinds.get(partition.topic());
+    }
+
+    boolean isCompacted(PartitionId partition) {
+        return kind(partition).equals(CombinedTopics.PRICES);
+    }
+
+    Write write(int id) {
+        return writes.get(id);
+    }
+
+    /** All that producers have sent to the partition. */
+    List<Write> sent(PartitionId partition) {
+        return history(partition).writes;
+    }
+
+    /** The committed records that no restore has lost. Compaction may have removed some. */
+    List<Write> kept(PartitionId partition) {
+        return sent(partition).stream()
+                .filter(write -> write.outcome() == Fate.Outcome.COMMITTED && survives(write))
+                .toList();
+    }
+
+    /** False for a record whose offset is not known. */
+    boolean survives(Write write) {
+        return write.offset >= 0 && survives(write.partition.id(), write.offset, write.leaderEpoch);
+    }
+
+    boolean survives(PartitionId partition, long offset, int leaderEpoch) {
+        return history(partition).cuts.stream().allMatch(cut -> leaderEpoch >= cut.leaderEpoch() || offset < cut.end());
+    }
+
+    /** What the restores since have left of the records below an offset. */
+    long lowered(Incarnation partition, long offset) {
+        return history(partition.id()).cuts.stream()
+                .skip(partition.restores())
+                .mapToLong(Cut::end)
+                .reduce(offset, Math::min);
+    }
+}

@@ -1,0 +1,58 @@
+package io.lograft.broker.sim.combined;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Counts what has really happened in runs, so that a test can tell whether they are blind. */
+record Tally(Map<Tally.Event, Long> counts) {
+    enum Event {
+        RECORD_ACKNOWLEDGED,
+        TRANSACTION_COMMITTED,
+        TRANSACTION_ABORTED,
+        STAGE_COMMITTED,
+        OFFSET_COMMITTED_WITH_EPOCH,
+        OFFSET_COMMITTED_WITHOUT_EPOCH,
+        OFFSET_LOWERED(50),
+        READER_TOLD_OF_TRUNCATION(100),
+        JOB_ACCEPTED,
+        DEAD_LETTER_READ,
+        UPLOAD_COMMITTED,
+        BACKUP_COMPACTED,
+        TOPIC_RECREATED,
+        TOPIC_RESTORED,
+        TAIL_LOST,
+        PARTITION_AUDITED;
+
+        /** Any so many seeds have it. */
+        private final int seedCount;
+
+        Event() {
+            this(12);
+        }
+
+        Event(int seedCount) {
+            this.seedCount = seedCount;
+        }
+    }
+
+    Tally() {
+        this(new EnumMap<>(Event.class));
+    }
+
+    void count(Event event) {
+        counts.merge(event, 1L, Long::sum);
+    }
+
+    /** What should have happened in so many seeds, and has not. */
+    List<Event> missingAfter(long seedCount) {
+        return Stream.of(Event.values())
+                .filter(event -> event.seedCount <= seedCount && !counts.containsKey(event))
+                .toList();
+    }
+
+    void add(Tally other) {
+        other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
+    }
+}
