@@ -487,11 +487,12 @@ final class BrokerArchitectureTest {
     @ArchTest
     static final ArchRule QUEUES_ARE_PURE = classes()
             .that()
-            .resideInAPackage(ROOT + "queue")
+            .resideInAnyPackage(ROOT + "queue", ROOT + "queue.redrive")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     ROOT + "queue",
+                    ROOT + "queue.redrive",
                     ROOT + "invariant",
                     "io.lograft.model",
                     RECORD,
@@ -514,6 +515,7 @@ final class BrokerArchitectureTest {
             ROOT + "log",
             ROOT + "metrics",
             ROOT + "queue",
+            ROOT + "queue.redrive",
             ROOT + "queue.store",
             ROOT + "replica",
             ROOT + "replica.runtime",

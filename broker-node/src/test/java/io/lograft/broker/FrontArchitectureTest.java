@@ -222,6 +222,10 @@ final class FrontArchitectureTest {
     static final ArchRule QUEUE_SERVICE = mayUseOnly(
             "api.queue",
             ROOT + "access",
+            "io.lograft.access",
+            ROOT + "coordinator",
+            ROOT + "queue.redrive",
+            ROOT + "queue.runtime",
             ROOT + "transport",
             ROOT + "api",
             ROOT + "concurrent",

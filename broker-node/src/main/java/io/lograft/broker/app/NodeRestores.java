@@ -118,6 +118,6 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
     }
 
     private static Stream<SavedOffset> ofQueue(QueueStateShard.Start start) {
-        return Stream.of(new SavedOffset(start.queue(), start.partition(), start.offset(), ""));
+        return Stream.of(SavedOffset.ofQueue(start.queue(), start.partition(), start.offset(), start.letterEpoch()));
     }
 }

@@ -9,6 +9,7 @@ import io.lograft.broker.queue.StoredPage;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueueLetterPosition;
 import io.lograft.proto.v1.QueueLogKey;
 import io.lograft.proto.v1.QueueTopicValue;
 import io.lograft.record.DecodedRecord;
@@ -34,7 +35,18 @@ final class QueueLogDocuments {
 
     private static Map<String, Object> decoded(QueueLogKey key, byte[] value) throws InvalidProtocolBufferException {
         Map<String, Object> fields;
-        if (key.getTopicId().isEmpty()) {
+        if (!key.getLettersTopicId().isEmpty()) {
+            fields = fields(
+                    "type",
+                    "redrive",
+                    "queue",
+                    key.getQueue(),
+                    "topicId",
+                    topicId(key.getLettersTopicId()),
+                    "partition",
+                    key.getPartition());
+            fields.putAll(value == null ? Map.of() : position(QueueLetterPosition.parseFrom(value)));
+        } else if (key.getTopicId().isEmpty()) {
             fields = fields("type", "topic", "queue", key.getQueue(), "topic", key.getTopicName());
             fields.putAll(value == null ? Map.of() : topic(QueueTopicValue.parseFrom(value)));
         } else if (key.getIncarnation() == 0) {
@@ -80,7 +92,22 @@ final class QueueLogDocuments {
                     "dead", head.deadCount(),
                     "expired", head.expiredCount()));
         }
+        if (stored.getRedrivenCount() > 0) {
+            fields.put(
+                    "redriven",
+                    stored.getRedrivenList().stream()
+                            .map(QueueLogDocuments::position)
+                            .toList());
+        }
         return fields;
+    }
+
+    private static Map<String, Object> position(QueueLetterPosition position) {
+        return fields(
+                "topicId", topicId(position.getTopicId()),
+                "partition", position.getPartition(),
+                "leaderEpoch", position.getLeaderEpoch(),
+                "offset", position.getOffset());
     }
 
     private static Map<String, Object> page(StoredPage page) {

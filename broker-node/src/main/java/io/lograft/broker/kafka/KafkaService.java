@@ -56,6 +56,8 @@ import io.lograft.broker.kafka.transaction.TransactionOffsetsHandler;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.DeadLetterGuard;
+import io.lograft.broker.service.DeadLetterTopics;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
@@ -99,7 +101,7 @@ public final class KafkaService {
     public record Topics(TopicChanges changes, TimedSubmitter controller, boolean areMadeWhenUsed) {}
 
     /** The services that change settings and describe them. */
-    public record Settings(RuntimeChanges changes, SettingSources sources) {}
+    public record Settings(RuntimeChanges changes, SettingSources sources, DeadLetterTopics deadLetterTopics) {}
 
     /** The services for sign-ins and for changes of rights. */
     public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
@@ -218,7 +220,9 @@ public final class KafkaService {
                 parts.topics().changes(),
                 batches,
                 parts.settings().changes(),
-                parts.settings().sources());
+                parts.settings().sources(),
+                new DeadLetterGuard(
+                        parts.settings().deadLetterTopics(), parts.shareGroups().queues()));
         PartitionHandlers partitions = new PartitionHandlers(cluster, parts.changes(), batches);
         LogDirHandlers directories = new LogDirHandlers(cluster, parts.directories());
         GroupAdminHandlers groups = new GroupAdminHandlers(parts.groups(), parts.shareGroups());

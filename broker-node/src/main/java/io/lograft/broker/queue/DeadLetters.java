@@ -118,7 +118,13 @@ final class DeadLetters {
         for (int i = 0; i < chosen.size() && bytes < LETTERS_BYTES_MAX; i++) {
             OpenRecord record = chosen.get(i);
             Optional<DecodedRecord> content = Optional.ofNullable(contents.get(record.offset));
-            letters.add(new DeadLetter(record.sequence, record.offset, record.attempts, record.reason, content));
+            letters.add(new DeadLetter(
+                    record.sequence,
+                    record.offset,
+                    batch.header().leaderEpoch(),
+                    record.attempts,
+                    record.reason,
+                    content));
             bytes += content.map(DecodedRecord::valueSizeBytes).orElse(0);
         }
         return letters;

@@ -1,6 +1,7 @@
 package io.lograft.broker.queue;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +32,7 @@ public final class QueuePartition {
     private final Settling settling;
     private final Explanation explanation;
     private final Reopening reopening;
+    private final RedrivenLetters redriven;
     private QueuePolicy policy;
     private long memoryRecordsMax = Long.MAX_VALUE;
 
@@ -53,6 +55,7 @@ public final class QueuePartition {
         settling = new Settling(log, unfinished, leases, deadLetters, () -> this.policy);
         explanation = new Explanation(log, unfinished, scan);
         reopening = new Reopening(log, unfinished, scan);
+        redriven = new RedrivenLetters(unfinished, reopening);
         configure(policy, Long.MAX_VALUE);
         unfinished.deadCount = head.deadCount();
         unfinished.expiredCount = head.expiredCount();
@@ -259,7 +262,7 @@ public final class QueuePartition {
                 unfinished.deadCount,
                 unfinished.expiredCount,
                 deadLetters.partition);
-        return new StateWrite(head, pages, change);
+        return new StateWrite(head, pages, redriven.places(), change);
     }
 
     public void stored(StateWrite write) {
@@ -289,6 +292,23 @@ public final class QueuePartition {
     /** The topic has later sequences, but not this one. */
     public void deadLetterSkipped(long sequence) {
         deadLetters.renumber(sequence);
+    }
+
+    /** Takes up {@link StateWrite#redriven} of the stored state. */
+    public void loadRedriven(Map<PartitionId, LetterPlace> stored) {
+        redriven.load(stored);
+    }
+
+    /**
+     * Offers the records of dead letters again, with no attempt counted. The answer must wait for {@link
+     * #awaitedChange}. It is empty, and nothing has changed, if a record cannot be read or opened yet.
+     *
+     * @param letters in their order in the partition {@code from}, with none of this partition left out
+     */
+    public Optional<LettersTaken> redrive(
+            PartitionId from, List<Letter> letters, DeadRecord.Origin origin, QueueTime time) {
+        supply(1, time.wallMs());
+        return redriven.take(from, letters, origin, time.wallMs());
     }
 
     /** Open records and keys that are behind. */

@@ -4,15 +4,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * Opens finished records again, for a redrive. Their batches may be in remote storage, and need not fit into memory
  * together. So an attempt asks for all that it lacks, and keeps what it has read for the next attempt.
  */
 final class Reopening {
-    /** What the log has at an offset. */
+    /** What the log has of a record. */
     private record Sighting(boolean isPresent, long keyHash, boolean isDelayed) {}
 
     private final QueueLog log;
@@ -20,7 +22,7 @@ final class Reopening {
     private final LogScan scan;
 
     /** Of the last attempt, if it has failed. */
-    private final Map<Long, Sighting> sightings = new HashMap<>();
+    private final Map<DeadRecord, Sighting> sightings = new HashMap<>();
 
     Reopening(QueueLog log, Unfinished unfinished, LogScan scan) {
         this.log = log;
@@ -28,22 +30,31 @@ final class Reopening {
         this.scan = scan;
     }
 
-    /** Returns how many records were opened. Returns -1, and opens none, if a record cannot be read or stored now. */
+    /** For a client that names only offsets. */
     long reopen(List<Long> offsets, long wallMs) {
-        List<Long> finished = offsets.stream()
+        List<DeadRecord> records = offsets.stream()
+                .map(offset -> new DeadRecord(offset, Optional.empty()))
+                .toList();
+        return reopen(records, (record, batch) -> true, wallMs);
+    }
+
+    /** Returns how many records were opened. Returns -1, and opens none, if a record cannot be read or stored now. */
+    long reopen(List<DeadRecord> records, BiPredicate<DeadRecord, QueueBatch> isMeant, long wallMs) {
+        List<DeadRecord> finished = records.stream()
                 .distinct()
-                .filter(offset ->
-                        offset >= log.startOffset() && offset < scan.next && !unfinished.records.isOpen(offset))
+                .filter(record -> record.offset() >= log.startOffset()
+                        && record.offset() < scan.next
+                        && !unfinished.records.isOpen(record.offset()))
                 .toList();
         sightings.keySet().retainAll(new HashSet<>(finished));
-        finished.stream().filter(offset -> !sightings.containsKey(offset)).forEach(this::look);
+        finished.stream().filter(record -> !sightings.containsKey(record)).forEach(record -> look(record, isMeant));
         if (sightings.size() < finished.size() || (!finished.isEmpty() && unfinished.changes.isFull())) {
             return -1;
         }
         SortedMap<Long, Long> keyHashes = new TreeMap<>();
-        sightings.forEach((offset, record) -> {
-            if (record.isPresent() && !isAwaitedByRefill(offset, record)) {
-                keyHashes.put(offset, record.keyHash());
+        sightings.forEach((record, sighting) -> {
+            if (sighting.isPresent() && !isAwaitedByRefill(record.offset(), sighting)) {
+                keyHashes.put(record.offset(), sighting.keyHash());
             }
         });
         sightings.clear();
@@ -52,12 +63,12 @@ final class Reopening {
         return keyHashes.size();
     }
 
-    private void look(long offset) {
-        log.batchAt(offset).ifPresent(batch -> {
-            int index = batch.indexFrom(offset);
+    private void look(DeadRecord record, BiPredicate<DeadRecord, QueueBatch> isMeant) {
+        log.batchAt(record.offset()).ifPresent(batch -> {
+            int index = batch.indexFrom(record.offset());
             sightings.put(
-                    offset,
-                    batch.contains(offset)
+                    record,
+                    batch.contains(record.offset()) && isMeant.test(record, batch)
                             ? new Sighting(true, batch.keyHash(index), batch.dueMs(index) != 0)
                             : new Sighting(false, KeyHashes.UNKNOWN, false));
         });

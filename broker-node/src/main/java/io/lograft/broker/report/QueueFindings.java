@@ -34,6 +34,7 @@ public final class QueueFindings {
         all.stuckRecords();
         all.workers();
         all.losses();
+        all.deadLetterTopic();
         return List.copyOf(all.findings);
     }
 
@@ -139,5 +140,16 @@ public final class QueueFindings {
                     "has lost " + Amount.of(expired, "unfinished record") + " to retention or deletion so far",
                     "raise retention.ms and retention.bytes of its topics, or add workers"));
         }
+    }
+
+    private void deadLetterTopic() {
+        QueueWords.deadLetterTopic(queue)
+                .filter(topic -> !queue.deadLetterTopicNeeds().isEmpty())
+                .ifPresent(topic -> findings.add(new Finding(
+                        "has a dead-letter topic, " + topic + ", that keeps less than its topics do",
+                        "lograft topic alter " + topic
+                                + queue.deadLetterTopicNeeds().entrySet().stream()
+                                        .map(setting -> " -c " + setting.getKey() + "=" + setting.getValue())
+                                        .collect(Collectors.joining()))));
     }
 }

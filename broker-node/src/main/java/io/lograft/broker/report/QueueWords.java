@@ -59,14 +59,18 @@ public final class QueueWords {
 
     /** The outcome of a redrive. */
     public static String redriven(Queues.Redriven outcome) {
-        long left = outcome.deadLetters() - outcome.offered();
+        long left = outcome.deadLetters() - outcome.offered() - outcome.postponed();
         return outcome.deadLetters() == 0
                 ? "there are no new dead letters"
                 : Amount.past(outcome.offered(), "record") + " offered again"
                         + (left == 0
                                 ? ""
                                 : ". " + Amount.past(left, "dead letter")
-                                        + " skipped, as the record is deleted or is unfinished already");
+                                        + " skipped, as the record is deleted or is unfinished already")
+                        + (outcome.postponed() == 0
+                                ? ""
+                                : ". " + Amount.past(outcome.postponed(), "dead letter")
+                                        + " left for a later redrive, as the topic is deleted and can be restored");
     }
 
     /** The key's text, or {@code base64:…} for other bytes. A long one is cut. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueReport;
@@ -34,6 +35,9 @@ public interface QueueCoordination {
 
     /** Deletes the queue's state for all partitions of these topics, or of all topics if there is no list. */
     CompletableFuture<QueueTopics> delete(String queue, Optional<List<String>> topics);
+
+    /** Gives the queue the position of its redrives from a backup, unless it has a later one. */
+    CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next);
 
     /** The queue's settings, with this broker's defaults. */
     QueuePolicy policy(String queue);

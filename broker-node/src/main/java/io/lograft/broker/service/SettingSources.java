@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,14 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
 
     /** A setting with its values. The first one holds; there is none if the setting is not set and has no default. */
     public record Layered(String name, Setting<?> setting, List<Layer> layers) {}
+
+    /** The value that holds for each setting that has one. */
+    public static Map<String, String> values(List<Layered> settings) {
+        return settings.stream()
+                .filter(setting -> !setting.layers().isEmpty())
+                .collect(Collectors.toMap(
+                        Layered::name, setting -> setting.layers().getFirst().plain()));
+    }
 
     /** All settings of this broker. */
     public List<Layered> brokerLayers(ClusterImage image) {

@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.OffsetSpan;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueuePolicy;
@@ -120,5 +121,10 @@ public final class ScriptedQueues implements QueueCoordination {
         public CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets) {
             throw new AssertionError("Kafka's clients reclaim no leases");
         }
+    }
+
+    @Override
+    public CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next) {
+        throw new AssertionError("no request of a client restores a queue");
     }
 }

@@ -18,6 +18,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.DeadLetterTopics;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.LeadershipBarrier;
@@ -164,7 +165,13 @@ public final class ServedBroker implements AutoCloseable {
                                 new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image),
                                 this::submit,
                                 true),
-                        new KafkaService.Settings(new RuntimeChanges(metadata::submit), settings),
+                        new KafkaService.Settings(
+                                new RuntimeChanges(metadata::submit),
+                                settings,
+                                new DeadLetterTopics(
+                                        metadata::image,
+                                        settings,
+                                        new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image))),
                         new KafkaService.Security(
                                 TestAccess.logins(mode, metadata::image),
                                 Optional.empty(),

@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -369,7 +370,7 @@ final class QueueCoordinationTest {
             assertThat(letter.key()).isEqualTo(bytes("a"));
             assertThat(letter.value()).hasSize(3);
             assertThat(letter.headers())
-                    .hasSize(7)
+                    .hasSize(10)
                     .contains(
                             new RecordHeader("trace", bytes("t")),
                             new RecordHeader("__dlq.errors.message", bytes("it failed")));
@@ -377,7 +378,7 @@ final class QueueCoordinationTest {
     }
 
     @Test
-    void aDeadLetterThatIsTooLargeGoesWithoutItsValue() throws IOException {
+    void aDeadLetterThatIsTooLargeIsCompressedAndKeepsItsValue() throws IOException {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
         produce(partition, "a", (1 << 20) - 100);
@@ -386,10 +387,26 @@ final class QueueCoordinationTest {
         settle(worker, take(worker).first(), Settlement.Kind.REJECT);
         cluster.pass(1_000);
 
-        DecodedRecord letter = records(letters).getFirst();
-        assertThat(letter.hasValue()).isFalse();
-        assertThat(new String(letter.headers().getLast().value(), StandardCharsets.UTF_8))
-                .contains("too large");
+        assertThat(records(letters).getFirst().valueSizeBytes()).isEqualTo((1 << 20) - 100);
+    }
+
+    @Test
+    void aRecordWhoseLetterCannotFitStaysInTheQueue() {
+        set("errors.deadletterqueue.topic.name", "dlq.billing");
+        PartitionId letters = createDeadLetterTopic();
+        byte[] noise = new byte[(1 << 20) - 100];
+        new Random(1).nextBytes(noise);
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        builder.append(cluster.wallMs(), bytes("a"), noise);
+        produce(partition, builder, Compression.NONE);
+        QueueWorker worker = worker("one");
+
+        settle(worker, take(worker).first(), Settlement.Kind.REJECT);
+        cluster.pass(1_000);
+
+        assertThat(cluster.replica(letters).view().highWatermark()).isZero();
+        assertThat(status().dying()).isEqualTo(1);
+        assertThat(status().obstacle()).contains("offset 0", "'dlq.billing'", "max.message.bytes");
     }
 
     @Test
@@ -493,6 +510,12 @@ final class QueueCoordinationTest {
         set("errors.deadletterqueue.topic.name", "orders");
 
         assertThat(cluster.await(fetch(worker("one"))).getFirst().message()).contains("its own dead letters");
+        for (QueueCommand addition : List.of(new QueueCommand.Start(), new QueueCommand.Reset(0))) {
+            assertThat(cluster.await(elsewhere().command(QUEUE, partition, addition))
+                            .message())
+                    .contains("its own dead-letter topic");
+        }
+        assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
     }
 
     @Test

@@ -204,7 +204,8 @@ final class TransactionalCluster implements Clock {
                         new QueueNames(
                                 queue -> new CoordinatorLocation.Found(
                                         queueCoordinator == null ? self : queueCoordinator),
-                                queue -> CompletableFuture.completedFuture(queueExistence))),
+                                queue -> CompletableFuture.completedFuture(queueExistence)),
+                        (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new QueueLeaders.Local(
                         new ProduceIntake.Environment(registry, facts, loops),
                         new PartitionReader(registry, facts, new ReadJudge(facts, barrier), offsets, ReadSource.LOCAL),
@@ -212,6 +213,13 @@ final class TransactionalCluster implements Clock {
                         loops,
                         64 << 20),
                 new QueueSettings(setting -> Optional.empty()));
+    }
+
+    DeadLetterTopics deadLetterTopics() {
+        return new DeadLetterTopics(
+                metadata::image,
+                new SettingSources(new BrokerId(1), Map.of()),
+                new TopicChanges(metadata, new TopicDefaults(1, 1, 1, FlushMode.COMMIT), metadata::image));
     }
 
     private static LogDirectory directory(FaultyFileStore disk) {

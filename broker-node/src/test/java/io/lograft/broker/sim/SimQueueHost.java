@@ -55,7 +55,12 @@ final class SimQueueHost {
                 queue -> CompletableFuture.completedFuture(QueueNames.Existence.CONFIRMED));
         queues = QueueLeaders.attach(
                 new QueueLeaders.Cluster(
-                        process.brokerId(), member.session()::image, member.peers()::channelTo, topic, names),
+                        process.brokerId(),
+                        member.session()::image,
+                        member.peers()::channelTo,
+                        topic,
+                        names,
+                        (queue, added) -> CompletableFuture.completedFuture(null)),
                 new QueueLeaders.Local(
                         process.front().intakes(),
                         process.front().reader(),

@@ -193,8 +193,15 @@ public final class QueueCommands extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             Queues.Redriven redriven = cluster.queues().redrive(queue);
-            Map<String, Object> json =
-                    Json.object("queue", queue, "deadLetters", redriven.deadLetters(), "offered", redriven.offered());
+            Map<String, Object> json = Json.object(
+                    "queue",
+                    queue,
+                    "deadLetters",
+                    redriven.deadLetters(),
+                    "offered",
+                    redriven.offered(),
+                    "postponed",
+                    redriven.postponed());
             return Result.of(json, QueueWords.redriven(redriven));
         }
     }

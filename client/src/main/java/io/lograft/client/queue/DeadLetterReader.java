@@ -4,6 +4,7 @@ import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
+import io.lograft.client.core.ClusterView;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -24,22 +25,29 @@ final class DeadLetterReader {
     private static final String HEADER = "__dlq.errors.";
     private static final Duration POLL = Duration.ofMillis(200);
 
+    /** Where records died. The topic's id is empty if a broker of 0.3.0 wrote the letters. */
+    record Source(TopicPartition partition, String topicId) {
+        /** False if the topic was recreated since. */
+        boolean isIn(ClusterView view) {
+            return topicId.isEmpty()
+                    || view.topic(partition.topic())
+                            .filter(topic -> topic.id().toString().equals(topicId))
+                            .isPresent();
+        }
+    }
+
     private DeadLetterReader() {}
 
     /** Passes on the dead letters that are there now, some at a time. Those for which the action throws come again. */
     static void read(
-            Consumer consumer,
-            String queue,
-            String topic,
-            long timeoutMs,
-            BiConsumer<TopicPartition, List<Long>> action) {
+            Consumer consumer, String queue, String topic, long timeoutMs, BiConsumer<Source, List<Long>> action) {
         List<TopicPartition> partitions = consumer.partitionsOf(topic);
         // A record that dies again meanwhile must not be chased.
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
         consumer.assign(partitions);
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
-            Map<TopicPartition, List<Long>> sources = new HashMap<>();
+            Map<Source, List<Long>> sources = new HashMap<>();
             Map<TopicPartition, OffsetAndMetadata> read = new HashMap<>();
             for (ConsumerRecord letter : consumer.poll(POLL)) {
                 if (letter.offset() < ends.get(letter.topicPartition())) {
@@ -59,7 +67,7 @@ final class DeadLetterReader {
     }
 
     /** The last header of a name counts: a record may have been another queue's dead letter before. */
-    private static void addSource(ConsumerRecord letter, String queue, Map<TopicPartition, List<Long>> sources) {
+    private static void addSource(ConsumerRecord letter, String queue, Map<Source, List<Long>> sources) {
         Map<String, String> headers = new HashMap<>();
         for (RecordHeader header : letter.headers()) {
             if (header.key().startsWith(HEADER) && header.value() != null) {
@@ -74,7 +82,9 @@ final class DeadLetterReader {
                 && partition.matches("[0-9]{1,9}")
                 && offset.matches("[0-9]{1,18}")) {
             sources.computeIfAbsent(
-                            new TopicPartition(headers.get("topic"), Integer.parseInt(partition)),
+                            new Source(
+                                    new TopicPartition(headers.get("topic"), Integer.parseInt(partition)),
+                                    headers.getOrDefault("topic.id", "")),
                             source -> new ArrayList<>())
                     .add(Long.parseLong(offset));
         }

@@ -22,6 +22,8 @@ import io.lograft.proto.v1.PartitionSettlements;
 import io.lograft.proto.v1.QueuePartitionId;
 import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.RedriveQueueRequest;
+import io.lograft.proto.v1.RedriveQueueResponse;
 import io.lograft.proto.v1.SettleRecordsRequest;
 import io.lograft.proto.v1.SettleRecordsResponse;
 import io.lograft.wire.ErrorCodes;
@@ -156,6 +158,35 @@ final class QueueCalls {
         return QueuePartitionReport.newBuilder()
                 .setFailure(ErrorCodes.failure(failure.code(), failure.message()))
                 .build();
+    }
+
+    /** Calls until the broker's redrive is done. The time limit starts again whenever it has got further. */
+    Queues.Redriven redrive(String queue) {
+        Queues.Redriven sum = new Queues.Redriven(0, 0, 0);
+        RedriveQueueRequest.Builder request = RedriveQueueRequest.newBuilder().setQueue(queue);
+        long deadlineMs = ClientLoop.nowMs() + timeoutMs;
+        int failures = 0;
+        while (true) {
+            RedriveQueueResponse part = coordinator(queue, QueueServiceGrpc.getRedriveQueueMethod(), request.build());
+            sum = new Queues.Redriven(
+                    sum.deadLetters() + part.getOffered() + part.getSkipped() + part.getPostponed(),
+                    sum.offered() + part.getOffered(),
+                    sum.postponed() + part.getPostponed());
+            if (part.getDone()) {
+                return sum;
+            }
+            if (!part.getResume().equals(request.getResume())) {
+                request.setResume(part.getResume());
+                deadlineMs = ClientLoop.nowMs() + timeoutMs;
+                failures = 0;
+            }
+            if (part.hasFailure()) {
+                Failure failure = WireFailures.read(part.getFailure());
+                if (!failure.code().isRetriable() || !pause(++failures, deadlineMs)) {
+                    throw exception(failure);
+                }
+            }
+        }
     }
 
     void settle(String queue, LeaseReceipt receipt, WorkerVerdict verdict) {

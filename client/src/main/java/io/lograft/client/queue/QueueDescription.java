@@ -2,6 +2,7 @@ package io.lograft.client.queue;
 
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -19,6 +20,8 @@ import java.util.SortedMap;
  * @param state {@code Empty} or {@code Stable}
  * @param settings all of them, with the brokers' defaults
  * @param topics those that the queue has started on
+ * @param deadLetterTopicNeeds the settings that the dead-letter topic lacks to keep letters as well as the queue's topics keep
+ *     records
  */
 public record QueueDescription(
         String name,
@@ -27,7 +30,18 @@ public record QueueDescription(
         SortedMap<String, String> settings,
         List<String> topics,
         List<Worker> workers,
-        List<Progress> partitions) {
+        List<Progress> partitions,
+        SortedMap<String, String> deadLetterTopicNeeds) {
+    public QueueDescription(
+            String name,
+            String state,
+            int coordinator,
+            SortedMap<String, String> settings,
+            List<String> topics,
+            List<Worker> workers,
+            List<Progress> partitions) {
+        this(name, state, coordinator, settings, topics, workers, partitions, Collections.emptySortedMap());
+    }
 
     /** The number of unfinished records. */
     public long lag() {

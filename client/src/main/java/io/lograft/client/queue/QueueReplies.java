@@ -28,7 +28,8 @@ final class QueueReplies {
                 new TreeMap<>(reports)
                         .entrySet().stream()
                                 .map(report -> progress(report.getKey(), report.getValue()))
-                                .toList());
+                                .toList(),
+                Collections.unmodifiableSortedMap(new TreeMap<>(queue.getDeadLetterTopicNeedsMap())));
     }
 
     private static QueueDescription.Worker worker(DescribeQueueResponse.Member member) {

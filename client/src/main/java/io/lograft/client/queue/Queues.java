@@ -15,6 +15,7 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.CommandQueueRequest;
 import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.CreateQueueResponse;
 import io.lograft.proto.v1.DeleteQueueRequest;
 import io.lograft.proto.v1.DescribeQueueRequest;
 import io.lograft.proto.v1.DescribeQueueResponse;
@@ -61,9 +62,15 @@ public final class Queues {
      * The outcome of {@link #redrive}.
      *
      * @param deadLetters how many were read
-     * @param offered how many of their records are ready again. The others are unfinished, or no longer in their topic
+     * @param offered how many of their records are ready again
+     * @param postponed how many are left for a later redrive, because their topic is deleted but can be restored. The
+     *     records of the others are unfinished, or no longer in their topic
      */
-    public record Redriven(long deadLetters, long offered) {}
+    public record Redriven(long deadLetters, long offered, long postponed) {
+        public Redriven(long deadLetters, long offered) {
+            this(deadLetters, offered, 0);
+        }
+    }
 
     /** For {@code Admin}, which hands it out. {@code consumers} makes a consumer for a group. */
     public Queues(Session session, Admin admin, Function<String, Consumer> consumers, Duration timeout) {
@@ -88,11 +95,15 @@ public final class Queues {
                 .putAllDefaultSettings(queue.defaults())
                 .addAllTopics(queue.topics())
                 .build();
-        boolean existed = create(request.toBuilder().setValidateOnly(true).build());
+        CreateQueueResponse checked =
+                create(request.toBuilder().setValidateOnly(true).build());
+        boolean existed = checked.getExisted();
         if (!existed) {
             checkExist(queue.topics());
-            prepareDeadLetterTopic(queue.deadLetterTopic(), queue.topics());
-            existed = create(request);
+            if (!checked.getPreparesDeadLetterTopic()) {
+                prepareDeadLetterTopic(queue.deadLetterTopic(), queue.topics());
+            }
+            existed = create(request).getExisted();
         }
         DescribeQueueResponse created = find(queue.name());
         // A queue without topics is one whose creation broke off.
@@ -102,16 +113,15 @@ public final class Queues {
         return !existed;
     }
 
-    private boolean create(CreateQueueRequest request) {
-        return calls.coordinator(request.getQueue(), QueueServiceGrpc.getCreateQueueMethod(), request)
-                .getExisted();
+    private CreateQueueResponse create(CreateQueueRequest request) {
+        return calls.coordinator(request.getQueue(), QueueServiceGrpc.getCreateQueueMethod(), request);
     }
 
     private void checkExist(Collection<String> topics) {
         topics.forEach(admin::describeTopic);
     }
 
-    /** The owner of an existing topic has to allow dead letters, since the broker writes them. */
+    /** For a coordinator of 0.3.0, which leaves this to its clients. */
     private void prepareDeadLetterTopic(String name, List<String> sources) {
         if (name.isEmpty()) {
             return;
@@ -179,8 +189,10 @@ public final class Queues {
 
     /** Sets and removes settings. A removed one has the brokers' default. A missing dead-letter topic is created. */
     public void alter(String queue, Map<String, String> set, Collection<String> remove) {
-        prepareDeadLetterTopic(
-                set.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, ""), find(queue).getTopicsList());
+        DescribeQueueResponse found = find(queue);
+        if (!found.getPreparesDeadLetterTopic()) {
+            prepareDeadLetterTopic(set.getOrDefault(QueueKeys.DEAD_LETTER_TOPIC, ""), found.getTopicsList());
+        }
         calls.coordinator(
                 queue,
                 QueueServiceGrpc.getAlterQueueMethod(),
@@ -256,20 +268,27 @@ public final class Queues {
 
     /**
      * Offers the records of the queue's dead letters again, to this queue alone and with no attempt counted. Each dead
-     * letter is redriven once: the consumer group {@code QUEUE.redrive} keeps the position in the dead-letter topic.
+     * letter is redriven once, also if this call fails and is repeated.
      */
     public Redriven redrive(String queue) {
         DescribeQueueResponse found = find(queue);
+        return found.getRedrives() ? calls.redrive(queue) : steerRedrive(queue, found);
+    }
+
+    /** Before metadata version 6 the client reads the letters, and keeps its position in the group {@code QUEUE.redrive}. */
+    private Redriven steerRedrive(String queue, DescribeQueueResponse found) {
         String topic = found.getSettingsOrDefault(QueueKeys.DEAD_LETTER_TOPIC, "");
         if (topic.isEmpty()) {
             throw new LograftException(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
         }
-        Set<TopicPartition> partitions = Set.copyOf(QueueCalls.partitions(calls.view(), found.getTopicsList()));
+        ClusterView view = calls.view();
+        Set<TopicPartition> partitions = Set.copyOf(QueueCalls.partitions(view, found.getTopicsList()));
         List<Redriven> parts = new ArrayList<>();
         try (Consumer consumer = consumers.apply(queue + ".redrive")) {
             DeadLetterReader.read(consumer, queue, topic, timeoutMs, (source, offsets) -> {
-                long offered = partitions.contains(source) ? redrive(queue, found, source, offsets) : 0;
-                parts.add(new Redriven(offsets.size(), offered));
+                boolean isThere = partitions.contains(source.partition()) && source.isIn(view);
+                parts.add(
+                        new Redriven(offsets.size(), isThere ? redrive(queue, found, source.partition(), offsets) : 0));
             });
         }
         return new Redriven(

@@ -82,6 +82,7 @@ abstract class RpcMatrix {
             CommandQueue | read group:q, read matrix | queue: "q" partitions { topic_id: ID partition: -1 } kind: KIND_RETRY
             ResetQueue | read group:q, read matrix | queue: "q" positions { partition { topic_id: ID } offset: -1 }
             DeleteQueue | delete group:q | queue: "q"
+            RedriveQueue | read group:q | queue: "q"
             Work | read group:q, read matrix | start { queue: "q" topics: "matrix" } credit: -1
             ReceiveOne | read group:q, read matrix | queue: "q" topics: "matrix" max_wait_ms: -1
             SettleOne | read group:q | queue: "q"

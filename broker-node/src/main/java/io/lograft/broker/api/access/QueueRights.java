@@ -83,6 +83,9 @@ final class QueueRights {
     static DescribeQueueResponse described(Caller caller, DescribeQueueResponse queue) {
         DescribeQueueResponse.Builder visible =
                 queue.toBuilder().clearTopics().addAllTopics(visible(caller, queue.getTopicsList()));
+        if (visible.getTopicsCount() < queue.getTopicsCount()) {
+            visible.clearDeadLetterTopicNeeds();
+        }
         for (DescribeQueueResponse.Member.Builder member : visible.getMembersBuilderList()) {
             List<String> topics = visible(caller, member.getTopicsList());
             member.clearTopics().addAllTopics(topics);

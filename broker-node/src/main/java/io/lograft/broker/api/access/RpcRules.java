@@ -178,6 +178,8 @@ final class RpcRules {
                 .onGroup(DESCRIBE, request -> request.getQueue())
                 .shows(QueueRights::described);
         users(QueueServiceGrpc.getCommandQueueMethod()).checks(QueueRights::command);
+        // The service judges the topics, as only the queue's store knows them.
+        users(QueueServiceGrpc.getRedriveQueueMethod()).onGroup(READ, request -> request.getQueue());
         users(QueueServiceGrpc.getResetQueueMethod()).checks(QueueRights::reset);
         users(QueueServiceGrpc.getDeleteQueueMethod()).onGroup(DELETE, request -> request.getQueue());
         users(LogServiceGrpc.getWorkMethod()).checks(QueueRights::work).readsRecords();

@@ -1,8 +1,10 @@
 package io.lograft.broker.api.queue;
 
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeadLetterGuard;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.broker.service.ShareGroups;
 import io.lograft.metadata.command.MetadataCommand;
@@ -16,8 +18,10 @@ import io.lograft.proto.v1.CreateQueueResponse;
 import io.lograft.proto.v1.DeleteQueueResponse;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.wire.GrpcErrors;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,10 +31,11 @@ import java.util.concurrent.CompletableFuture;
  * Creates, alters, describes and deletes queues, at their coordinators. The futures fail with the status for the client.
  * Safe for use by several threads.
  */
-record QueueAdministration(ShareGroups groups, QueueFacts facts, CommandSubmitter controller) {
+record QueueAdministration(
+        ShareGroups groups, QueueFacts facts, CommandSubmitter controller, DeadLetterGuard deadLetters) {
 
     /** The settings come first, so that no worker finds the queue without them. */
-    CompletableFuture<CreateQueueResponse> create(CreateQueueRequest request) {
+    CompletableFuture<CreateQueueResponse> create(Optional<Caller> caller, CreateQueueRequest request) {
         String queue = LeaseMessages.queue(request.getQueue());
         return groups.describe(queue).thenCompose(found -> {
             if (!(found instanceof GroupReply.Refused refused && refused.code() == ErrorCode.UNKNOWN_GROUP)) {
@@ -40,28 +45,51 @@ record QueueAdministration(ShareGroups groups, QueueFacts facts, CommandSubmitte
             }
             facts.checkPauses(request.getSettingsMap(), request.getTopicsList());
             SortedMap<String, String> settings = new TreeMap<>(request.getDefaultSettingsMap());
-            settings.keySet().removeAll(ownSettings(queue).keySet());
+            // A dead-letter topic that the group has already is checked and prepared like a new one.
+            settings.replaceAll(ownSettings(queue)::getOrDefault);
             settings.putAll(request.getSettingsMap());
-            return submit(alteration(queue, settings, List.of(), request.getValidateOnly()))
+            return change(
+                            caller,
+                            new DeadLetterGuard.Change(
+                                    queue, settings, List.of(), request.getTopicsList(), request.getValidateOnly()))
                     .thenCompose(done -> request.getValidateOnly()
                             ? CompletableFuture.<GroupReply>completedFuture(GroupReply.Done.INSTANCE)
                             : groups.create(queue).thenApply(QueueAdministration::accepted))
-                    .thenApply(created -> CreateQueueResponse.getDefaultInstance());
+                    .thenApply(created -> CreateQueueResponse.newBuilder()
+                            .setPreparesDeadLetterTopic(true)
+                            .build());
         });
     }
 
-    CompletableFuture<AlterQueueResponse> alter(AlterQueueRequest request) {
+    CompletableFuture<AlterQueueResponse> alter(Optional<Caller> caller, AlterQueueRequest request) {
         return describe(request.getQueue())
                 .thenCompose(queue -> {
                     facts.checkPauses(request.getSetMap(), queue.getTopicsList());
-                    return submit(alteration(request.getQueue(), request.getSetMap(), request.getRemoveList(), false));
+                    return change(
+                            caller,
+                            new DeadLetterGuard.Change(
+                                    request.getQueue(),
+                                    request.getSetMap(),
+                                    request.getRemoveList(),
+                                    List.of(),
+                                    false));
                 })
                 .thenApply(done -> AlterQueueResponse.getDefaultInstance());
     }
 
+    private CompletableFuture<Void> change(Optional<Caller> caller, DeadLetterGuard.Change change) {
+        return deadLetters
+                .change(
+                        caller,
+                        change,
+                        isValidateOnly -> controller.submit(
+                                alteration(change.queue(), change.set(), change.removed(), isValidateOnly)))
+                .thenAccept(reply -> check(reply.error(), reply.message()));
+    }
+
     /** Values may have units, such as {@code 1h}, as for any other group. */
     private static MetadataCommand.AlterSettings alteration(
-            String queue, Map<String, String> written, List<String> removed, boolean isValidateOnly) {
+            String queue, Map<String, String> written, Collection<String> removed, boolean isValidateOnly) {
         SettingsOwner owner = SettingsOwner.group(queue);
         SettingChange change = SettingChange.of(owner, written, removed);
         return new MetadataCommand.AlterSettings(owner, change.set(), change.removed(), isValidateOnly);
@@ -82,6 +110,9 @@ record QueueAdministration(ShareGroups groups, QueueFacts facts, CommandSubmitte
                         .putAllSettings(facts.settings(image, queue))
                         .setMetadataIndex(image.index())
                         .setCoordinator(facts.state().self().value())
+                        .setRedrives(QueueRedrives.isServedIn(image))
+                        .setPreparesDeadLetterTopic(true)
+                        .putAllDeadLetterTopicNeeds(deadLetters.topics().shortcomings(queue, topics.topics()))
                         .build();
             });
         });

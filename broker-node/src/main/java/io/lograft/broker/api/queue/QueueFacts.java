@@ -11,7 +11,6 @@ import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** What this broker's metadata and configuration say about queues and their topics. Safe for use by several threads. */
 public record QueueFacts(ClusterState state, SettingSources sources) {
@@ -19,24 +18,17 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
 
     /** All settings of the queue, with this broker's defaults. */
     Map<String, String> settings(ClusterImage image, String queue) {
-        return values(sources.groupLayers(image, queue));
+        return SettingSources.values(sources.groupLayers(image, queue));
     }
 
     /** -1 if the topic deletes nothing by age, or does not exist. */
     long retentionMs(Optional<TopicImage> topic) {
-        Map<String, String> settings = topic.map(found -> values(sources.topicLayers(state.image(), found)))
+        Map<String, String> settings = topic.map(
+                        found -> SettingSources.values(sources.topicLayers(state.image(), found)))
                 .orElse(Map.of());
         String retention = settings.get(SettingTable.RETENTION_MS.topicKey());
         String cleanup = settings.getOrDefault(SettingTable.CLEANUP_POLICY.topicKey(), "");
         return retention != null && cleanup.contains("delete") ? Long.parseLong(retention) : FOR_EVER;
-    }
-
-    private static Map<String, String> values(List<SettingSources.Layered> settings) {
-        return settings.stream()
-                .filter(setting -> !setting.layers().isEmpty())
-                .collect(Collectors.toMap(
-                        SettingSources.Layered::name,
-                        setting -> setting.layers().getFirst().plain()));
     }
 
     /** Throws if retention would delete a record during one of these pauses. The controller refuses malformed ones. */

@@ -3,6 +3,7 @@ package io.lograft.broker.api.queue;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.MemberIdentity;
@@ -10,6 +11,7 @@ import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.WorkerKind;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeadLetterGuard;
 import io.lograft.broker.service.QueueCoordination;
 import io.lograft.broker.service.QueueWorker;
 import io.lograft.broker.service.ShareGroups;
@@ -32,6 +34,8 @@ import io.lograft.proto.v1.QueueHeartbeatRequest;
 import io.lograft.proto.v1.QueueHeartbeatResponse;
 import io.lograft.proto.v1.QueuePartitionReport;
 import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.RedriveQueueRequest;
+import io.lograft.proto.v1.RedriveQueueResponse;
 import io.lograft.proto.v1.ResetQueueRequest;
 import io.lograft.proto.v1.ResetQueueResponse;
 import io.lograft.proto.v1.SettleRecordsRequest;
@@ -61,15 +65,23 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     private final QueueCoordination queues;
     private final QueueFacts facts;
     private final QueueAdministration administration;
+    private final QueueRedrives redrives;
     private final EventLoopGroup loops;
     private final AtomicInteger sessionCount = new AtomicInteger();
 
     /** Workers' sessions run on the loops in turn. */
-    public QueueServiceApi(ShareGroups groups, QueueFacts facts, CommandSubmitter controller, EventLoopGroup loops) {
+    public QueueServiceApi(
+            ShareGroups groups,
+            QueueFacts facts,
+            CommandSubmitter controller,
+            DeadLetterGuard deadLetters,
+            QueueRedrives redrives,
+            EventLoopGroup loops) {
         this.groups = groups;
         this.queues = groups.queues();
         this.facts = facts;
-        this.administration = new QueueAdministration(groups, facts, controller);
+        this.administration = new QueueAdministration(groups, facts, controller, deadLetters);
+        this.redrives = redrives;
         this.loops = loops;
     }
 
@@ -122,12 +134,12 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void createQueue(CreateQueueRequest request, StreamObserver<CreateQueueResponse> client) {
-        serve(client, () -> administration.create(request));
+        serve(client, () -> administration.create(Callers.current(), request));
     }
 
     @Override
     public void alterQueue(AlterQueueRequest request, StreamObserver<AlterQueueResponse> client) {
-        serve(client, () -> administration.alter(request));
+        serve(client, () -> administration.alter(Callers.current(), request));
     }
 
     @Override
@@ -138,6 +150,17 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     @Override
     public void deleteQueue(DeleteQueueRequest request, StreamObserver<DeleteQueueResponse> client) {
         serve(client, () -> administration.delete(request.getQueue()));
+    }
+
+    @Override
+    public void redriveQueue(RedriveQueueRequest request, StreamObserver<RedriveQueueResponse> client) {
+        Optional<Caller> caller = Callers.current();
+        serve(
+                client,
+                () -> administration
+                        .describe(request.getQueue())
+                        .thenCompose(queue -> redrives.redrive(
+                                caller, request, queue, facts.state().image())));
     }
 
     @Override

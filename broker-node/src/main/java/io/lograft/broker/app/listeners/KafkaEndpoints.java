@@ -89,7 +89,8 @@ public final class KafkaEndpoints implements AutoCloseable {
                         parts.directories(),
                         new KafkaService.Topics(
                                 parts.topicChanges(), parts.timedTopicCommands(), kafka.createsTopics()),
-                        new KafkaService.Settings(new RuntimeChanges(session::submit), parts.settings()),
+                        new KafkaService.Settings(
+                                new RuntimeChanges(session::submit), parts.settings(), parts.deadLetterTopics()),
                         security.forKafka(session::submit),
                         metrics),
                 readers);

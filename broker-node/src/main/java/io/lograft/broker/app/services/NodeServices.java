@@ -17,7 +17,9 @@ import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.produce.ProduceBacklog;
 import io.lograft.broker.api.produce.ProduceServiceApi;
+import io.lograft.broker.api.queue.CommittedRedrives;
 import io.lograft.broker.api.queue.QueueFacts;
+import io.lograft.broker.api.queue.QueueRedrives;
 import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.api.remote.StoreSurvey;
@@ -35,6 +37,8 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeadLetterGuard;
+import io.lograft.broker.service.DeadLetterTopics;
 import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.RemoteStorageGuard;
@@ -88,6 +92,10 @@ public final class NodeServices {
                     config.topics(),
                     session::image,
                     config.remote().newTopicSettings());
+        }
+
+        public DeadLetterTopics deadLetterTopics() {
+            return new DeadLetterTopics(session::image, settings, topicChanges());
         }
 
         private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
@@ -165,6 +173,11 @@ public final class NodeServices {
                         shared.shareGroups(),
                         new QueueFacts(state, parts.settings()),
                         session::submit,
+                        new DeadLetterGuard(parts.deadLetterTopics(), shared.queues()),
+                        new QueueRedrives(
+                                shared.queues(),
+                                () -> session.barrier().thenAccept(index -> {}),
+                                new CommittedRedrives(shared.groups(), parts.peers()::channelTo)),
                         threads.fetch()),
                 new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
         services.addAll(others);

@@ -144,7 +144,12 @@ public record SharedServices(
                         parts.config().topics()));
         QueueLeaders queues = QueueLeaders.attach(
                 new QueueLeaders.Cluster(
-                        parts.config().brokerId(), session::image, parts.peers()::channelTo, topic, names),
+                        parts.config().brokerId(),
+                        session::image,
+                        parts.peers()::channelTo,
+                        topic,
+                        names,
+                        parts.deadLetterTopics()::topicAdded),
                 local,
                 settings);
         session.addListener(queues::imageChanged);

@@ -5,6 +5,7 @@ import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.service.CommandBatch;
+import io.lograft.broker.service.DeadLetterGuard;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SettingSources.Layered;
@@ -46,18 +47,21 @@ public final class ConfigHandlers {
     private final RequestBatches batches;
     private final RuntimeChanges others;
     private final SettingSources sources;
+    private final DeadLetterGuard deadLetters;
 
     public ConfigHandlers(
             KafkaCluster cluster,
             TopicChanges topics,
             RequestBatches batches,
             RuntimeChanges others,
-            SettingSources sources) {
+            SettingSources sources,
+            DeadLetterGuard deadLetters) {
         this.cluster = cluster;
         this.topics = topics;
         this.batches = batches;
         this.others = others;
         this.sources = sources;
+        this.deadLetters = deadLetters;
     }
 
     /** The older request: what it does not name goes back to the default. */
@@ -74,6 +78,7 @@ public final class ConfigHandlers {
                     present(resource.resourceType(), resource.resourceName()).keySet());
             removed.removeAll(set.keySet());
             results.add(alter(
+                            call,
                             batch,
                             resource.resourceType(),
                             resource.resourceName(),
@@ -117,9 +122,15 @@ public final class ConfigHandlers {
                     set.put(config.name(), changed(resource, config));
                 }
             }
-            results.add(
-                    alter(batch, resource.resourceType(), resource.resourceName(), set, removed, request.validateOnly())
-                            .thenApply(reply -> result(resource, reply)));
+            results.add(alter(
+                            call,
+                            batch,
+                            resource.resourceType(),
+                            resource.resourceName(),
+                            set,
+                            removed,
+                            request.validateOnly())
+                    .thenApply(reply -> result(resource, reply)));
         }
         batch.send();
         call.answerWith(Call.all(results, all -> new IncrementalAlterConfigsResponseData().setResponses(all)));
@@ -201,6 +212,7 @@ public final class ConfigHandlers {
     }
 
     private CompletableFuture<CommandReply> alter(
+            Call call,
             CommandBatch batch,
             byte type,
             String name,
@@ -209,6 +221,12 @@ public final class ConfigHandlers {
             boolean validateOnly) {
         if (type == KafkaFields.TOPIC_CONFIG) {
             return topics.in(batch).alter(name, set, removed, validateOnly);
+        }
+        if (type == KafkaFields.GROUP_CONFIG) {
+            return deadLetters.change(
+                    Optional.of(call.caller()),
+                    new DeadLetterGuard.Change(name, set, removed, List.of(), validateOnly),
+                    isValidateOnly -> others.alter(SettingsOwner.group(name), set, removed, isValidateOnly));
         }
         return owner(type, name)
                 .map(owner -> others.alter(owner, set, removed, validateOnly))

@@ -10,18 +10,43 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.record.Compression;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes the dead letters of a queue's partition, one batch at a time. While that fails, the records stay in the queue.
+ * A letter never goes without its value, because it would look like a tombstone.
  *
  * <p>Owned by: the queue's loop.
  */
 final class DeadLetterWriter {
     private static final int LETTERS_MAX = 256;
     private static final long AGAIN_AFTER_MS = 500;
+
+    /** Compressing a large record takes the loop's time, so it is seldom repeated. */
+    private static final long TOO_LARGE_AGAIN_AFTER_MS = 5_000;
+
+    /** Tried in this order while a letter is too large. Every client reads gzip, but zstd makes some records smaller. */
+    private static final List<Compression> CODECS = List.of(Compression.NONE, Compression.GZIP, Compression.ZSTD);
+
+    /** One attempt to write letters. */
+    private record Attempt(
+            TopicImage topic,
+            int partition,
+            List<DeadLetter> letters,
+            DeadLetterBatch.Content content,
+            Compression codec) {
+        Optional<Attempt> withNextCodec() {
+            return CODECS.stream()
+                    .skip(CODECS.indexOf(codec) + 1)
+                    .filter(next -> next.whyUnusable().isEmpty())
+                    .findFirst()
+                    .map(next -> new Attempt(topic, partition, letters, content, next));
+        }
+    }
 
     private final Leadership leadership;
     private final QueuePartition core;
@@ -69,27 +94,29 @@ final class DeadLetterWriter {
                     topic.partitions().size());
             // Without a target, the write that it waits for brings the next round.
             isBusy = target.isPresent();
-            target.ifPresent(number -> send(new PartitionId(topic.id(), number), letters, content));
+            target.ifPresent(number -> send(new Attempt(topic, number, letters, content, CODECS.getFirst())));
         }
     }
 
-    private void send(PartitionId target, List<DeadLetter> letters, DeadLetterBatch.Content content) {
-        byte[] batch = batches.build(letters, content, leadership.loop.clock().wallMs());
-        AskAboutQueueRequest request = QueueMessages.about(leadership.queue, target)
+    private void send(Attempt attempt) {
+        byte[] batch = batches.build(
+                attempt.letters(),
+                attempt.content(),
+                attempt.codec(),
+                leadership.loop.clock().wallMs());
+        AskAboutQueueRequest request = QueueMessages.about(
+                        leadership.queue, new PartitionId(attempt.topic().id(), attempt.partition()))
                 .setDeadLetters(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
-        CompletableFuture<AskAboutQueueResponse> answer = batch.length > QueueLeaders.DEAD_LETTERS_BYTES_MAX
+        CompletableFuture<AskAboutQueueResponse> answer = batch.length > SettingTable.BATCH_BYTES_LIMIT
                 ? CompletableFuture.completedFuture(
                         QueueMessages.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
                 : leadership.context.peers().askLeader(request);
-        leadership.when(answer, response -> answered(target, letters, content, response));
+        leadership.when(answer, response -> answered(attempt, batch.length, response));
     }
 
-    private void answered(
-            PartitionId target,
-            List<DeadLetter> letters,
-            DeadLetterBatch.Content content,
-            AskAboutQueueResponse answer) {
+    private void answered(Attempt attempt, int sizeBytes, AskAboutQueueResponse answer) {
+        List<DeadLetter> letters = attempt.letters();
         ErrorCode code = QueueMessages.error(answer);
         long last = letters.getLast().sequence();
         if (code == ErrorCode.NONE) {
@@ -104,23 +131,40 @@ final class DeadLetterWriter {
         } else if (code == ErrorCode.OUT_OF_ORDER_SEQUENCE) {
             core.deadLetterSkipped(last);
             resume();
-        } else if (code == ErrorCode.RECORD_TOO_LARGE && content == DeadLetterBatch.Content.WHOLE) {
-            send(target, letters, DeadLetterBatch.Content.WITHOUT_VALUE);
-        } else if (code == ErrorCode.RECORD_TOO_LARGE && content == DeadLetterBatch.Content.WITHOUT_VALUE) {
-            send(target, letters, DeadLetterBatch.Content.NOTHING_FITS);
+        } else if (code == ErrorCode.RECORD_TOO_LARGE) {
+            attempt.withNextCodec()
+                    .ifPresentOrElse(this::send, () -> rest(tooLarge(attempt, sizeBytes), TOO_LARGE_AGAIN_AFTER_MS));
         } else {
             rest(answer.getFailure().getMessage());
         }
     }
 
+    private static String tooLarge(Attempt attempt, int sizeBytes) {
+        String letter =
+                "the letter of offset " + attempt.letters().getFirst().offset() + " has " + sizeBytes + " bytes";
+        return sizeBytes > SettingTable.BATCH_BYTES_LIMIT
+                ? letter + ", which no topic takes. To go on without the record's content, set "
+                        + SettingTable.SHARE_DEAD_LETTER_COPY.key() + "=false on the queue for a moment"
+                : letter + ", which is too large for the topic '"
+                        + attempt.topic().name() + "'. Raise its " + SettingTable.MESSAGE_BYTES_MAX.topicKey();
+    }
+
     private void rest(String why) {
+        rest(why, AGAIN_AFTER_MS);
+    }
+
+    private void rest(String why, long forMs) {
         failure = "dead letters cannot be written, and their records stay in the queue: " + why;
-        leadership.after(AGAIN_AFTER_MS, this::resume);
+        leadership.after(forMs, this::resume);
     }
 
     private void resume() {
         isBusy = false;
         progressed.run();
+    }
+
+    long producerId() {
+        return batches.producerId();
     }
 
     boolean isIdle() {

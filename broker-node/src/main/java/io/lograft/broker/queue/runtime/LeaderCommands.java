@@ -7,6 +7,7 @@ import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.broker.service.DeadLetterRules;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
@@ -31,6 +32,32 @@ final class LeaderCommands {
     }
 
     void run(QueueCommand command) {
+        if (command instanceof QueueCommand.Start || command instanceof QueueCommand.Reset) {
+            queue.find(partition, this::refused).ifPresent(led -> {
+                if (isLoop(led.leadership())) {
+                    answer.accept(QueueReport.refused(
+                            ErrorCode.INVALID_CONFIG,
+                            DeadLetterRules.loop(queue.policy().deadLetterTopic())));
+                } else {
+                    carryOut(command);
+                }
+            });
+        } else {
+            carryOut(command);
+        }
+    }
+
+    /** A backup of 0.3.0 may have such a loop, and must still be restored. Workers get no records from it. */
+    private boolean isLoop(Leadership leadership) {
+        return leadership
+                        .partition
+                        .topicPartition()
+                        .topic()
+                        .equals(queue.policy().deadLetterTopic())
+                && !leadership.image().remote().isBeingRestored();
+    }
+
+    private void carryOut(QueueCommand command) {
         switch (command) {
             case QueueCommand.Reset reset
             when reset.offset() < 0 ->
@@ -46,13 +73,30 @@ final class LeaderCommands {
             case QueueCommand.Delete delete ->
                 queue.find(partition, this::refused)
                         .ifPresent(led -> replace(led.leadership(), ByteString.EMPTY, QueueStatus.NOT_STARTED));
-            default ->
-                queue.withState(
-                        partition,
-                        command instanceof QueueCommand.Start,
-                        (loaded, time) -> run(command, loaded, time),
-                        this::refused);
+            case QueueCommand.Start start ->
+                queue.find(partition, this::refused).ifPresent(led -> start(led.leadership(), start));
+            default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
         }
+    }
+
+    /** A topic that was restored under another name has state already, but the queue does not list it yet. */
+    private void start(Leadership leadership, QueueCommand.Start start) {
+        queue.withState(
+                partition,
+                true,
+                (loaded, time) -> {
+                    QueueReport report = loaded.core.run(start, loaded.obstacle(time), time);
+                    enrol(leadership, () -> answer.accept(report));
+                },
+                this::refused);
+    }
+
+    private void enrol(Leadership leadership, Runnable then) {
+        leadership
+                .enrolment()
+                .ifPresentOrElse(
+                        enrolment -> ask(leadership, enrolment, then),
+                        () -> answer.accept(QueueReport.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
     }
 
     private void run(QueueCommand command, LoadedPartition loaded, QueueTime time) {
@@ -81,11 +125,7 @@ final class LeaderCommands {
         ByteString state = ByteString.copyFrom(
                 QueueHead.at(offset, epoch, queue.policy().rules()).encode());
         QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "");
-        leadership
-                .enrolment()
-                .ifPresentOrElse(
-                        enrolment -> ask(leadership, enrolment, () -> replace(leadership, state, status)),
-                        () -> answer.accept(QueueReport.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
+        enrol(leadership, () -> replace(leadership, state, status));
     }
 
     private void replace(Leadership leadership, ByteString state, QueueStatus status) {

@@ -1,11 +1,18 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.DeadRecord;
+import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.LettersTaken;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.queue.store.LetterPositions;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +56,7 @@ final class LoadedPartition {
         log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);
         core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
         core.cutAt(loaded.cutOffset());
+        core.loadRedriven(LetterPositions.places(loaded.stored().getRedrivenList()));
         writer = new StateWriter(leadership, core, loaded.stored(), wake, fenced);
         deadLetters = new DeadLetterWriter(leadership, core, loaded.stored().getIncarnation(), wake);
         formerLeasesEndMs = loaded.isTakenOver() ? leadership.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
@@ -88,6 +96,12 @@ final class LoadedPartition {
         deadLetters.flush(policy.deadLetterTopic());
         writer.flush(time.nowMs());
         return time.nowMs() < leasesFromMs ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
+    }
+
+    /** See {@link QueuePartition#redrive}. */
+    Optional<LettersTaken> redrive(PartitionId from, List<Letter> letters, QueueTime time) {
+        return core.redrive(
+                from, letters, new DeadRecord.Origin(partition.id().topic(), deadLetters.producerId()), time);
     }
 
     void countSent(int bytes) {

@@ -15,4 +15,5 @@ record QueueContext(
         QueueSettings settings,
         QueuePeers peers,
         QueueMemory memory,
-        Function<String, HostedQueue> queues) {}
+        Function<String, HostedQueue> queues,
+        QueueLeaders.TopicAdditions additions) {}

@@ -7,14 +7,19 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.redrive.Redrive;
+import io.lograft.broker.queue.redrive.RedriveCursor;
+import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.queue.store.StoreQuestions;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.QueueCoordination;
 import io.lograft.broker.service.QueueNames;
@@ -22,7 +27,9 @@ import io.lograft.broker.service.QueueWorker;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -30,7 +37,6 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
-import io.lograft.proto.v1.QueueTopicNames;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -44,13 +50,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** All queues of this broker, its part of their store, and its link to the other brokers. Safe for use by several threads. */
 public final class QueueLeaders implements QueueCoordination {
-    /** Well below the largest message between brokers. */
-    static final int DEAD_LETTERS_BYTES_MAX = 12 << 20;
-
     private static final long DEAD_LETTERS_WITHIN_MS = 5_000;
     private static final long METRICS_WITHIN_MS = 1_000;
 
@@ -64,7 +66,13 @@ public final class QueueLeaders implements QueueCoordination {
             Supplier<ClusterImage> image,
             Function<BrokerId, Optional<? extends Channel>> channels,
             CoordinatorTopic topic,
-            QueueNames names) {}
+            QueueNames names,
+            TopicAdditions additions) {}
+
+    /** Is told of a topic that a queue starts on, before the queue delivers its first record. The future never fails. */
+    public interface TopicAdditions {
+        CompletableFuture<Void> added(String queue, String topic);
+    }
 
     /**
      * The parts of this broker.
@@ -97,7 +105,13 @@ public final class QueueLeaders implements QueueCoordination {
     private QueueLeaders(Cluster cluster, Local local, QueueSettings settings) {
         QueuePeers peers = new QueuePeers(cluster, local.loops().loopFor(0), this::answer);
         context = new QueueContext(
-                cluster.image(), local, settings, peers, new QueueMemory(local.bytesMax()), this::hosted);
+                cluster.image(),
+                local,
+                settings,
+                peers,
+                new QueueMemory(local.bytesMax()),
+                this::hosted,
+                cluster.additions());
         store = new CoordinatorRuntime<>(
                 StoreQuestions.KIND,
                 (partition, inbox) -> new QueueStateShard(this::isDeleted, new LeaderReminders(context)),
@@ -165,48 +179,51 @@ public final class QueueLeaders implements QueueCoordination {
 
     @Override
     public CompletableFuture<QueueTopics> topics(String queue) {
-        return forget(queue, List.of());
+        return new QueueDeletion(context, queue)
+                .forget(List.of())
+                .thenApply(answer -> outcome(answer, List.copyOf(answer.getTopicNamesList())));
     }
 
-    private CompletableFuture<QueueTopics> forget(String queue, List<String> topics) {
-        return context.peers()
-                .askStoreAgain(QueueMessages.about(queue)
-                        .setForget(QueueTopicNames.newBuilder().addAllNames(topics))
-                        .build())
-                .thenApply(answer -> new QueueTopics(
-                        QueueMessages.error(answer),
-                        answer.getFailure().getMessage(),
-                        List.copyOf(answer.getTopicNamesList())));
+    private static QueueTopics outcome(AskAboutQueueResponse answer, List<String> topics) {
+        return new QueueTopics(QueueMessages.error(answer), answer.getFailure().getMessage(), topics);
     }
 
     @Override
     public CompletableFuture<QueueTopics> delete(String queue, Optional<List<String>> topics) {
         return topics(queue).thenCompose(known -> {
-            List<String> names = known.topics().stream()
-                    .filter(name -> topics.isEmpty() || topics.get().contains(name))
-                    .toList();
-            return names.isEmpty() ? CompletableFuture.completedFuture(known) : delete(queue, names, known);
+            if (known.error() != ErrorCode.NONE) {
+                return CompletableFuture.completedFuture(known);
+            }
+            QueueDeletion deletion = new QueueDeletion(context, queue);
+            return topics.map(asked -> deletion.ofTopics(
+                            known.topics().stream().filter(asked::contains).toList()))
+                    .orElseGet(() -> deletion.ofQueue(known.topics()))
+                    .thenApply(answer -> outcome(answer, known.topics()));
         });
     }
 
-    /** The topics are forgotten last, so that a deletion that failed can be repeated. */
-    private CompletableFuture<QueueTopics> delete(String queue, List<String> names, QueueTopics known) {
-        ClusterImage image = context.image().get();
-        List<CompletableFuture<QueueReport>> reports = names.stream()
-                .flatMap(name -> image.topic(name).stream())
-                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
-                        .mapToObj(partition -> new PartitionId(topic.id(), partition)))
-                .map(partition -> command(queue, partition, new QueueCommand.Delete()))
-                .toList();
-        return CompletableFuture.allOf(reports.toArray(CompletableFuture[]::new))
-                .thenCompose(done -> reports.stream()
-                        .map(CompletableFuture::join)
-                        .filter(report -> report.error() != ErrorCode.NONE)
-                        .findFirst()
-                        .map(failed -> CompletableFuture.completedFuture(
-                                new QueueTopics(failed.error(), failed.message(), known.topics())))
-                        .orElseGet(() -> forget(queue, names)
-                                .thenApply(left -> new QueueTopics(left.error(), left.message(), known.topics()))));
+    @Override
+    public CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next) {
+        if (context.image().get().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+            return CompletableFuture.completedFuture(QueueReport.refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "the position of a redrive needs metadata version " + MetadataVersion.STORED_PROCEDURES));
+        }
+        return ClusterRedriveSteps.advance(context, queue, letters, next).thenApply(QueueMessages::report);
+    }
+
+    /** The steps of a redrive, for {@link #redrive}. Only from {@link MetadataVersion#STORED_PROCEDURES} on. */
+    public RedriveSteps redriveSteps(String queue, LeadershipBarrier barrier, RedriveGroup group) {
+        return new ClusterRedriveSteps(context, queue, barrier, group);
+    }
+
+    /** Runs one call of a redrive, over the letters in this topic. */
+    public CompletableFuture<RedriveOutcome> redrive(
+            String queue, TopicImage letters, Optional<RedriveCursor> resume, RedriveSteps steps) {
+        EventLoop loop = loopOf(queue);
+        Redrive core = new Redrive(
+                letters.id(), letters.partitions().size(), resume, loop.clock().nowMs());
+        return new RedriveRun(core, steps, loop).begin();
     }
 
     @Override
@@ -237,6 +254,10 @@ public final class QueueLeaders implements QueueCoordination {
         CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
         if (request.hasDeadLetters()) {
             appendDeadLetters(request, answer);
+        } else if (request.hasReadLetters()) {
+            return new LetterReading(context, loopOf(request.getQueue()), request).begin();
+        } else if (request.hasOfferLetters()) {
+            onLoop(request.getQueue(), new LetterOffer(request, answer)::run);
         } else if (request.hasCheckName()) {
             return queueNames
                     .check()

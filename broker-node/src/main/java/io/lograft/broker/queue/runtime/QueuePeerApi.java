@@ -42,7 +42,10 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
         if (!InternalTopic.QUEUES.isReservedIn(image.get().metadataVersion())) {
             return refuse(ErrorCode.UNAVAILABLE, InternalTopic.QUEUES.refusalBeforeUpgrade());
         }
-        int topicIdBytes = request.hasEnrol() || request.hasForget() || request.hasCheckName() ? 0 : TopicId.SIZE_BYTES;
+        int topicIdBytes = switch (request.getKindCase()) {
+            case ENROL, FORGET, CHECK_NAME, CHANGE_POSITIONS, LIST_STATE -> 0;
+            default -> TopicId.SIZE_BYTES;
+        };
         if (request.getTopicId().size() != topicIdBytes || request.getPartition() < 0) {
             return refuse(ErrorCode.INVALID_REQUEST, "the question has a malformed topic id or partition");
         }

@@ -73,7 +73,9 @@ final class QueuePeers {
 
     private CompletableFuture<AskAboutQueueResponse> reachStore(AskAboutQueueRequest request) {
         String key = StoreQuestions.keyOf(request);
-        Supplier<CoordinatorLocation> route = () -> cluster.topic().locate(key);
+        Supplier<CoordinatorLocation> route = () -> request.hasListState()
+                ? cluster.topic().leaderOf(request.getPartition())
+                : cluster.topic().locate(key);
         ClusterImage image = cluster.image().get();
         boolean hasTopic = image.topic(InternalTopic.QUEUES.topicName())
                 .flatMap(TopicImage::internalTopic)
@@ -83,6 +85,7 @@ final class QueuePeers {
         }
         if (request.getLoad().getCreates()
                 || request.hasEnrol()
+                || request.getChangePositions().getAdvanceCount() > 0
                 || !request.getReset().getState().isEmpty()) {
             return cluster.topic()
                     .find(key)

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -151,13 +152,28 @@ final class StateLoading {
                                     leadership.image(),
                                     leadership.queue,
                                     leadership.loop.clock().wallMs());
-            // The end as of the first request counts: storing may take a while, and records come meanwhile.
-            if (position instanceof OffsetQuestion.Position.Latest) {
-                storeStart(endOffset);
+            // A partition that is added to a topic is no new topic. A recreated topic is one, and has a partition 0.
+            CompletableFuture<Void> announced = id.partition() > 0 && isAddedLater
+                    ? CompletableFuture.completedFuture(null)
+                    : leadership
+                            .context
+                            .additions()
+                            .added(leadership.queue, enrolment.get().getEnrol().getName());
+            if (announced.isDone()) {
+                startAt(position);
             } else {
-                find(position, deadlineMs(), offset -> storeStart(offset == OffsetFinding.NONE ? endOffset : offset));
+                leadership.when(announced, done -> startAt(position));
             }
         });
+    }
+
+    private void startAt(OffsetQuestion.Position position) {
+        // The end as of the first request counts: storing may take a while, and records come meanwhile.
+        if (position instanceof OffsetQuestion.Position.Latest) {
+            storeStart(endOffset);
+        } else {
+            find(position, deadlineMs(), offset -> storeStart(offset == OffsetFinding.NONE ? endOffset : offset));
+        }
     }
 
     private void storeStart(long offset) {

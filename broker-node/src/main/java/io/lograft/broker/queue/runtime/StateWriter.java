@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.StateWrite;
+import io.lograft.broker.queue.store.LetterPositions;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.QueueHeadValue;
@@ -104,6 +105,7 @@ final class StateWriter {
         write.pages()
                 .forEach((number, bytes) -> message.addPages(
                         QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
+        write.redriven().forEach((letters, place) -> message.addRedriven(LetterPositions.message(letters, place)));
         return leadership.question().setWrite(message).build();
     }
 

@@ -13,10 +13,12 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueueLetterPosition;
 import io.lograft.proto.v1.QueueLoad;
 import io.lograft.proto.v1.QueueLogKey;
 import io.lograft.proto.v1.QueuePage;
 import io.lograft.proto.v1.QueuePagesRead;
+import io.lograft.proto.v1.QueuePositionsChange;
 import io.lograft.proto.v1.QueueReset;
 import io.lograft.proto.v1.QueueTopicEnrolment;
 import io.lograft.proto.v1.QueueWrite;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The fenced store of one partition of {@code __share_group_state}. Each load or reset gives the state a new fence, and
@@ -53,8 +56,17 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         void remind(QueueLogKey key);
     }
 
-    /** A queue has finished all records of the partition below this offset. */
-    public record Start(String queue, PartitionId partition, long offset) {}
+    /**
+     * A queue has finished all records of the partition below this offset.
+     *
+     * @param letterEpoch if present, the partition has the queue's dead letters instead, and those before this place are
+     *     redriven
+     */
+    public record Start(String queue, PartitionId partition, long offset, OptionalInt letterEpoch) {
+        public Start(String queue, PartitionId partition, long offset) {
+            this(queue, partition, offset, OptionalInt.empty());
+        }
+    }
 
     private final StoredQueues stored = new StoredQueues();
     private final Deletions deletions;
@@ -86,10 +98,15 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 turn.append(List.of(change(key, ByteString.EMPTY)));
             }
         });
+        stored.positions().forEach((key, position) -> {
+            if (deletions.isDeleted(key.getLettersTopicId(), position.getMetadataIndex())) {
+                turn.append(List.of(change(key, ByteString.EMPTY)));
+            }
+        });
         stored.orphans().forEach(pagesKey -> removePages(pagesKey, turn));
     }
 
-    /** Of each partition that a queue has started on. */
+    /** Of each partition that a queue has started on, or has redriven letters from. */
     public List<Start> starts() {
         List<Start> starts = new ArrayList<>();
         stored.heads().forEach((key, head) -> {
@@ -98,6 +115,12 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 starts.add(new Start(key.getQueue(), new PartitionId(topic, key.getPartition()), startOf(key, head)));
             }
         });
+        stored.positions()
+                .forEach((key, position) -> starts.add(new Start(
+                        key.getQueue(),
+                        LetterPositions.partition(position),
+                        position.getOffset(),
+                        OptionalInt.of(position.getLeaderEpoch()))));
         return starts;
     }
 
@@ -132,7 +155,9 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
             case RESET -> reset(key, request.getReset(), turn);
             case ENROL -> enrol(request.getQueue(), request.getEnrol(), turn);
             case FORGET -> forget(request.getQueue(), request.getForget().getNamesList(), turn);
-            case COMMAND, DEAD_LETTERS, REMINDER, CHECK_NAME, KIND_NOT_SET ->
+            case CHANGE_POSITIONS -> changePositions(request.getQueue(), request.getChangePositions(), turn);
+            case LIST_STATE -> listState(request.getQueue());
+            case COMMAND, DEAD_LETTERS, REMINDER, CHECK_NAME, READ_LETTERS, OFFER_LETTERS, KIND_NOT_SET ->
                 StoreQuestions.KIND.refusal(ErrorCode.INVALID_REQUEST, "that is no question for the store");
         };
         turn.reply(requestId, answer);
@@ -210,6 +235,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         QueueHeadValue written = head.toBuilder()
                 .setWriteCount(write.getNumber())
                 .setState(write.getState())
+                .clearRedriven()
+                .addAllRedriven(write.getRedrivenList())
                 .build();
         records.add(change(key, written.toByteString()));
         turn.appendWhole(records);
@@ -228,6 +255,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 .setFence(fence)
                 .setIncarnation(fence)
                 .setState(reset.getState())
+                .addAllRedriven(former.map(QueueHeadValue::getRedrivenList).orElse(List.of()))
                 .build();
         // The head goes first: the pages may need many batches, and count for nothing once it is written.
         turn.append(List.of(change(key, reset.getState().isEmpty() ? ByteString.EMPTY : head.toByteString())));
@@ -260,6 +288,41 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         }
         return AskAboutQueueResponse.newBuilder()
                 .addAllTopicNames(stored.topics(queue).keySet())
+                .build();
+    }
+
+    private AskAboutQueueResponse changePositions(
+            String queue, QueuePositionsChange asked, ShardTurn<AskAboutQueueResponse> turn) {
+        if (asked.getRemoveAll()) {
+            positionsOf(queue).keySet().forEach(key -> turn.append(List.of(change(key, ByteString.EMPTY))));
+        }
+        for (QueueLetterPosition position : asked.getAdvanceList()) {
+            QueueLogKey key = QueueLogKey.newBuilder()
+                    .setQueue(queue)
+                    .setLettersTopicId(position.getTopicId())
+                    .setPartition(position.getPartition())
+                    .build();
+            QueueLetterPosition former = positionsOf(queue).get(key);
+            if (former == null || LetterPositions.place(former).isBefore(LetterPositions.place(position))) {
+                turn.append(List.of(change(key, position.toByteString())));
+            }
+        }
+        return AskAboutQueueResponse.newBuilder()
+                .addAllRedrivePositions(positionsOf(queue).values())
+                .build();
+    }
+
+    private Map<QueueLogKey, QueueLetterPosition> positionsOf(String queue) {
+        Map<QueueLogKey, QueueLetterPosition> positions = stored.positions();
+        positions.keySet().removeIf(key -> !key.getQueue().equals(queue));
+        return positions;
+    }
+
+    private AskAboutQueueResponse listState(String queue) {
+        return AskAboutQueueResponse.newBuilder()
+                .addAllStateKeys(stored.heads().keySet().stream()
+                        .filter(key -> key.getQueue().equals(queue))
+                        .toList())
                 .build();
     }
 

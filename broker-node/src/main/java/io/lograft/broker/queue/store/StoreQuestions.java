@@ -30,7 +30,9 @@ public final class StoreQuestions implements CoordinatorKind<AskAboutQueueReques
 
     @Override
     public int partitionOf(AskAboutQueueRequest request, int partitionCount) {
-        return CoordinatorTopic.partitionOf(keyOf(request), partitionCount);
+        return request.hasListState()
+                ? request.getPartition() % partitionCount
+                : CoordinatorTopic.partitionOf(keyOf(request), partitionCount);
     }
 
     @Override

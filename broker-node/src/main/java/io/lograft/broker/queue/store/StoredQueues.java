@@ -3,6 +3,7 @@ package io.lograft.broker.queue.store;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueueLetterPosition;
 import io.lograft.proto.v1.QueueLogKey;
 import io.lograft.proto.v1.QueueTopicValue;
 import java.util.Collections;
@@ -23,10 +24,13 @@ final class StoredQueues {
     private final Map<QueueLogKey, NavigableMap<Long, ByteString>> pages = new LinkedHashMap<>();
 
     private final Map<String, SortedMap<String, QueueTopicValue>> topics = new HashMap<>();
+    private final Map<QueueLogKey, QueueLetterPosition> positions = new LinkedHashMap<>();
     private long lastFence;
 
     void apply(QueueLogKey key, Optional<ByteString> value) throws InvalidProtocolBufferException {
-        if (key.getTopicId().isEmpty()) {
+        if (!key.getLettersTopicId().isEmpty()) {
+            put(positions, key, value.isEmpty() ? null : QueueLetterPosition.parseFrom(value.get()));
+        } else if (key.getTopicId().isEmpty()) {
             SortedMap<String, QueueTopicValue> named = topics.computeIfAbsent(key.getQueue(), queue -> new TreeMap<>());
             put(named, key.getTopicName(), value.isEmpty() ? null : QueueTopicValue.parseFrom(value.get()));
             put(topics, key.getQueue(), named.isEmpty() ? null : named);
@@ -56,6 +60,11 @@ final class StoredQueues {
 
     Map<QueueLogKey, QueueHeadValue> heads() {
         return new LinkedHashMap<>(heads);
+    }
+
+    /** How far the dead letters of each queue are redriven. */
+    Map<QueueLogKey, QueueLetterPosition> positions() {
+        return new LinkedHashMap<>(positions);
     }
 
     static QueueLogKey pagesKey(QueueLogKey headKey, QueueHeadValue head) {

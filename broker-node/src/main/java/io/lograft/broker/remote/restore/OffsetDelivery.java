@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.remote.format.SavedOffset;
@@ -91,7 +92,10 @@ public record OffsetDelivery(
         patiently(subject, () -> ask(queue, QueueServiceGrpc.getCreateQueueMethod(), create));
         for (SavedOffset saved : offsets) {
             patiently(subject, () -> {
-                if (!command(saved, new QueueCommand.Describe()).status().isStarted()) {
+                if (saved.letterEpoch().isPresent()) {
+                    LetterPlace next = new LetterPlace(saved.letterEpoch().getAsInt(), saved.offset());
+                    accepted(await(local.queues().restoreRedrive(queue, saved.partition(), next)));
+                } else if (!command(saved, new QueueCommand.Describe()).status().isStarted()) {
                     command(saved, new QueueCommand.Reset(saved.offset()));
                 }
             });
@@ -99,7 +103,10 @@ public record OffsetDelivery(
     }
 
     private QueueReport command(SavedOffset saved, QueueCommand command) {
-        QueueReport report = await(local.queues().command(saved.group(), saved.partition(), command));
+        return accepted(await(local.queues().command(saved.group(), saved.partition(), command)));
+    }
+
+    private static QueueReport accepted(QueueReport report) {
         if (report.error() != ErrorCode.NONE) {
             throw new RestoreException(report.error(), report.message());
         }

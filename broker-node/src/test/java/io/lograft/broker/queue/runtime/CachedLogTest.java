@@ -19,7 +19,7 @@ final class CachedLogTest {
         broker.pass(4_000);
         assertThat(broker.log().logStartOffset()).isPositive();
         QueueLeaders.Local local = new QueueLeaders.Local(null, broker.reader(), broker.offsets(), null, 1 << 20);
-        QueueContext context = new QueueContext(broker::image, local, null, null, new QueueMemory(1 << 20), null);
+        QueueContext context = new QueueContext(broker::image, local, null, null, new QueueMemory(1 << 20), null, null);
         log = new CachedLog(context, broker.replica(), 0, broker.replica().loop(), () -> wakeCount++);
     }
 

@@ -153,7 +153,8 @@ final class CombinedBroker {
                         session::image,
                         member.peers()::channelTo,
                         topic(InternalTopic.QUEUES),
-                        QueueNames.of(groups, topic(InternalTopic.OFFSETS))),
+                        QueueNames.of(groups, topic(InternalTopic.OFFSETS)),
+                        (queue, added) -> CompletableFuture.completedFuture(null)),
                 new QueueLeaders.Local(intakes, reader, offsets, loops, QUEUE_BYTES),
                 new QueueSettings(setting -> Optional.empty()));
         session.addListener(made::imageChanged);

@@ -1,0 +1,63 @@
+package io.lograft.broker.queue;
+
+import io.lograft.model.PartitionId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Takes each dead letter once, however often a redrive brings it. The place after the last letter is stored in the same
+ * write as the records that were opened, so no crash comes between the two.
+ */
+final class RedrivenLetters {
+    /** A partition's letters go to one partition at a time, so older places are of former dead-letter topics. */
+    private static final int PLACES_MAX = 16;
+
+    private final Unfinished unfinished;
+    private final Reopening reopening;
+
+    /** The one that has changed last is at the end. */
+    private final LinkedHashMap<PartitionId, LetterPlace> places = new LinkedHashMap<>();
+
+    RedrivenLetters(Unfinished unfinished, Reopening reopening) {
+        this.unfinished = unfinished;
+        this.reopening = reopening;
+    }
+
+    void load(Map<PartitionId, LetterPlace> stored) {
+        places.putAll(stored);
+    }
+
+    Map<PartitionId, LetterPlace> places() {
+        return places.isEmpty() ? Map.of() : new LinkedHashMap<>(places);
+    }
+
+    /** See {@link QueuePartition#redrive}. */
+    Optional<LettersTaken> take(PartitionId from, List<Letter> letters, DeadRecord.Origin origin, long wallMs) {
+        LetterPlace taken = places.get(from);
+        List<Letter> fresh = letters.stream()
+                .filter(letter -> taken == null || !letter.place().isBefore(taken))
+                .toList();
+        if (fresh.isEmpty()) {
+            return Optional.of(new LettersTaken(0, letters.size()));
+        }
+        List<DeadRecord> records = fresh.stream().map(Letter::record).toList();
+        // A letter can be read before its record is finished. Skipping it as unfinished would use it up.
+        Set<Long> offsets = records.stream().map(DeadRecord::offset).collect(Collectors.toSet());
+        if (unfinished.dying.values().stream().anyMatch(record -> offsets.contains(record.offset))) {
+            return Optional.empty();
+        }
+        long offered = reopening.reopen(records, (record, batch) -> record.isIn(batch, origin), wallMs);
+        if (offered < 0) {
+            return Optional.empty();
+        }
+        places.putLast(from, fresh.getLast().place().next());
+        if (places.size() > PLACES_MAX) {
+            places.pollFirstEntry();
+        }
+        return Optional.of(new LettersTaken(offered, letters.size() - fresh.size()));
+    }
+}

@@ -1,0 +1,159 @@
+package io.lograft.broker.queue.redrive;
+
+import io.lograft.broker.queue.DeadRecord;
+import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One call of a redrive. It goes through the partitions of the dead-letter topic, and repeats these steps up to the end
+ * that each had when it was first read:
+ *
+ * <ol>
+ *   <li>Read some letters from the position on.
+ *   <li>Find their topics, and offer each letter to its record's partition, which stores that it has taken it.
+ *   <li>Store the position.
+ * </ol>
+ *
+ * <p>The position moves last, so a crash loses no letter. The partitions recognise the letters that come again, so a crash
+ * or a second redrive at the same time repeats none. For that, a partition must get its letters in their order.
+ *
+ * <p>The position stays before a letter whose topic can still be restored. Later letters of other topics are offered.
+ */
+public final class Redrive {
+    /** After this time a call ends with its next stored step, and its client calls again. */
+    private static final long CALL_MS = 3_000;
+
+    private final TopicId letterTopic;
+    private final int partitionCount;
+    private final long untilMs;
+    private RedriveCursor cursor;
+    private RedriveEvent.Positions positions;
+    private Round round;
+    private long offered;
+    private long skipped;
+    private long postponed;
+
+    /** The letters of one read. What is known of them counts only once the cursor has passed them. */
+    private static final class Round {
+        final RedriveEvent.LettersRead read;
+        final Set<TopicId> waiting;
+        LetterPlace doneUpTo;
+        long goneCount;
+        long postponedCount;
+
+        Round(RedriveEvent.LettersRead read, Set<TopicId> waiting) {
+            this.read = read;
+            this.waiting = new HashSet<>(waiting);
+            this.doneUpTo = read.next();
+        }
+    }
+
+    /** A cursor of another topic is ignored: the queue has got a new dead-letter topic since the last call. */
+    public Redrive(TopicId letterTopic, int partitionCount, Optional<RedriveCursor> resume, long nowMs) {
+        this.letterTopic = letterTopic;
+        this.partitionCount = partitionCount;
+        this.untilMs = nowMs + CALL_MS;
+        this.cursor = resume.filter(from -> from.letters().topic().equals(letterTopic)
+                        && from.letters().partition() < partitionCount)
+                .orElse(RedriveCursor.before(new PartitionId(letterTopic, 0)));
+    }
+
+    public RedriveStep begin() {
+        return new RedriveStep.LoadPositions();
+    }
+
+    /** Takes the answer to the last step. */
+    public RedriveStep on(RedriveEvent event, long nowMs) {
+        return switch (event) {
+            case RedriveEvent.Positions loaded -> {
+                positions = loaded;
+                yield read();
+            }
+            case RedriveEvent.LettersRead read -> {
+                round = new Round(read, cursor.waiting());
+                // A record that dies again must not be chased, also if this round fails and is repeated.
+                cursor = new RedriveCursor(cursor.letters(), cursor.next(), read.endOffset(), cursor.waiting());
+                yield read.letters().isEmpty() ? store(nowMs) : new RedriveStep.FindTopics();
+            }
+            case RedriveEvent.Topics found -> offer(found.topics(), nowMs);
+            case RedriveEvent.Offered answer -> {
+                offered += answer.offered();
+                skipped += answer.skipped();
+                yield answer.failure().isPresent() ? finish(answer.failure(), Optional.of(cursor)) : store(nowMs);
+            }
+            case RedriveEvent.Stored stored -> advance(nowMs);
+            case RedriveEvent.Failed failed -> finish(Optional.of(failed), Optional.of(cursor));
+        };
+    }
+
+    private RedriveStep read() {
+        Optional<LetterPlace> stored = Optional.ofNullable(positions.stored().get(cursor.letters()));
+        RedriveEvent.GroupOffset committed = positions.committed().get(cursor.letters());
+        // A copy has no epoch to show that its letters were lost, so it counts only where the original is missing.
+        long offsetMin = committed == null || (committed.isCopy() && stored.isPresent()) ? 0 : committed.offset();
+        return new RedriveStep.Read(cursor.letters(), cursor.next().or(() -> stored), offsetMin, cursor.endOffset());
+    }
+
+    private RedriveStep offer(SourceTopics topics, long nowMs) {
+        SortedMap<PartitionId, List<Letter>> bySource = new TreeMap<>();
+        for (Letter letter : round.read.letters()) {
+            SourceTopics.Source source = sourceOf(letter, topics).orElse(null);
+            if (source == null || letter.partition() >= source.partitionCount()) {
+                round.goneCount++;
+            } else if (source.isDeleted() || round.waiting.contains(source.id())) {
+                // If the topic is restored during the redrive, its later letters must not overtake the postponed ones.
+                round.doneUpTo = round.waiting.isEmpty() ? letter.place() : round.doneUpTo;
+                round.waiting.add(source.id());
+                round.postponedCount++;
+            } else {
+                bySource.computeIfAbsent(new PartitionId(source.id(), letter.partition()), first -> new ArrayList<>())
+                        .add(letter);
+            }
+        }
+        return bySource.isEmpty() ? store(nowMs) : new RedriveStep.Offer(cursor.letters(), bySource);
+    }
+
+    /** A topic of the same name may be a mirror's copy. Its leader compares the record with the letter. */
+    private static Optional<SourceTopics.Source> sourceOf(Letter letter, SourceTopics topics) {
+        return letter.record()
+                .evidence()
+                .flatMap(DeadRecord.Evidence::topicId)
+                .flatMap(topics::withId)
+                .or(() -> topics.named(letter.topic()));
+    }
+
+    private RedriveStep store(long nowMs) {
+        boolean isHeld = !cursor.waiting().isEmpty();
+        return isHeld || round.doneUpTo.offset() == 0
+                ? advance(nowMs)
+                : new RedriveStep.Store(cursor.letters(), round.doneUpTo);
+    }
+
+    private RedriveStep advance(long nowMs) {
+        skipped += round.goneCount;
+        postponed += round.postponedCount;
+        int nextPartition = cursor.letters().partition() + 1;
+        if (round.read.next().offset() < cursor.endOffset()) {
+            cursor = new RedriveCursor(
+                    cursor.letters(), Optional.of(round.read.next()), cursor.endOffset(), round.waiting);
+        } else if (nextPartition < partitionCount) {
+            cursor = RedriveCursor.before(new PartitionId(letterTopic, nextPartition));
+        } else {
+            return finish(Optional.empty(), Optional.empty());
+        }
+        return nowMs < untilMs ? read() : finish(Optional.empty(), Optional.of(cursor));
+    }
+
+    private RedriveStep finish(Optional<RedriveEvent.Failed> failure, Optional<RedriveCursor> resume) {
+        return new RedriveStep.Finish(new RedriveOutcome(failure, resume, offered, skipped, postponed));
+    }
+}

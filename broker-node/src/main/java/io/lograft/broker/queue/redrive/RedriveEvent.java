@@ -1,0 +1,36 @@
+package io.lograft.broker.queue.redrive;
+
+import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The answer to a {@link RedriveStep}. Any step may be answered with {@link Failed}. */
+public sealed interface RedriveEvent {
+    /**
+     * How far earlier redrives have come.
+     *
+     * @param stored with the queue
+     * @param committed by the group {@code QUEUE.redrive}, in which clients keep the position if they steer a redrive
+     */
+    record Positions(Map<PartitionId, LetterPlace> stored, Map<PartitionId, GroupOffset> committed)
+            implements RedriveEvent {}
+
+    /** {@code isCopy} is true if a broker has committed the offset, as a copy of its stored position. */
+    record GroupOffset(long offset, boolean isCopy) {}
+
+    /** {@code next} is the place after all that was read, which includes other queues' letters. */
+    record LettersRead(List<Letter> letters, LetterPlace next, long endOffset) implements RedriveEvent {}
+
+    record Topics(SourceTopics topics) implements RedriveEvent {}
+
+    /** The counts are of the partitions that have answered, also if another one has failed. */
+    record Offered(long offered, long skipped, Optional<Failed> failure) implements RedriveEvent {}
+
+    record Stored() implements RedriveEvent {}
+
+    record Failed(ErrorCode code, String message) implements RedriveEvent {}
+}

@@ -1,0 +1,52 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.LettersTaken;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueueLettersOffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Takes the letters of a redrive to their partition, at its leader, and answers once the outcome is stored.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+record LetterOffer(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
+    void run(HostedQueue queue) {
+        queue.withState(QueueMessages.partition(request), false, this::offer, this::refused);
+    }
+
+    private void offer(LoadedPartition loaded, QueueTime time) {
+        QueueLettersOffer offer = request.getOfferLetters();
+        Optional<LettersTaken> taken = loaded.redrive(
+                new PartitionId(RedriveMessages.topicId(offer.getTopicId()), offer.getPartition()),
+                offer.getLettersList().stream().map(RedriveMessages::letter).toList(),
+                time);
+        if (taken.isEmpty()) {
+            String obstacle = loaded.obstacle(time);
+            answer.complete(QueueMessages.refusal(
+                    ErrorCode.BUSY, obstacle.isEmpty() ? "the records cannot be read or stored yet" : obstacle));
+            return;
+        }
+        // Letters that come again wait too, as the write of their first offer may not be stored yet.
+        loaded.writer.whenStored((code, message) -> answer.complete(
+                code == ErrorCode.NONE
+                        ? AskAboutQueueResponse.newBuilder()
+                                .setChangedCount(taken.get().offered())
+                                .setRepeatedCount(taken.get().repeated())
+                                .build()
+                        : QueueMessages.refusal(code, message)));
+    }
+
+    /** A queue that has not started on the partition has finished none of its records, so it skips the letters. */
+    private void refused(LedPartition.Refusal why) {
+        answer.complete(
+                why.code() == ErrorCode.NONE
+                        ? AskAboutQueueResponse.getDefaultInstance()
+                        : QueueMessages.refusal(why.code(), why.message()));
+    }
+}

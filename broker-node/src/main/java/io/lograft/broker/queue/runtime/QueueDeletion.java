@@ -1,0 +1,122 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.proto.v1.QueuePositionsChange;
+import io.lograft.proto.v1.QueueReset;
+import io.lograft.proto.v1.QueueTopicNames;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Deletes the state of a queue, also that of deleted topics, which would otherwise come back with a restore. The names of
+ * the topics are forgotten last, so that a deletion that failed can be repeated. Safe for use by several threads.
+ */
+record QueueDeletion(QueueContext context, String queue) {
+    private static final AskAboutQueueResponse DONE = AskAboutQueueResponse.getDefaultInstance();
+
+    /** Of the topics with these names. */
+    CompletableFuture<AskAboutQueueResponse> ofTopics(List<String> names) {
+        return then(delete(partitionsOf(names)), () -> forget(names));
+    }
+
+    /** Of all topics, also those that were restored under another name, and the position of redrives. */
+    CompletableFuture<AskAboutQueueResponse> ofQueue(List<String> names) {
+        ClusterImage image = context.image().get();
+        if (image.metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+            return ofTopics(names);
+        }
+        int shardCount = image.topic(InternalTopic.QUEUES.topicName())
+                .filter(topic -> topic.internalTopic().isPresent())
+                .map(topic -> topic.partitions().size())
+                .orElse(0);
+        List<CompletableFuture<AskAboutQueueResponse>> shards =
+                IntStream.range(0, shardCount).mapToObj(this::deleteIn).toList();
+        return then(then(all(shards), this::removePositions), () -> forget(names));
+    }
+
+    private CompletableFuture<AskAboutQueueResponse> deleteIn(int shard) {
+        return context.peers()
+                .askStoreAgain(QueueMessages.about(queue)
+                        .setPartition(shard)
+                        .setListState(true)
+                        .build())
+                .thenCompose(listed -> listed.hasFailure()
+                        ? CompletableFuture.completedFuture(listed)
+                        : delete(listed.getStateKeysList().stream()
+                                .map(key -> new PartitionId(
+                                        RedriveMessages.topicId(key.getTopicId()), key.getPartition()))));
+    }
+
+    private Stream<PartitionId> partitionsOf(List<String> names) {
+        ClusterImage image = context.image().get();
+        return Stream.concat(
+                names.stream()
+                        .flatMap(name -> image.topic(name).stream())
+                        .flatMap(topic ->
+                                partitions(topic.id(), topic.partitions().size())),
+                image.remote().deletedTopics().values().stream()
+                        .filter(deleted -> names.contains(deleted.topic().name()))
+                        .flatMap(deleted -> partitions(deleted.topic().id(), deleted.partitionCount())));
+    }
+
+    private static Stream<PartitionId> partitions(TopicId topic, int count) {
+        return IntStream.range(0, count).mapToObj(number -> new PartitionId(topic, number));
+    }
+
+    private CompletableFuture<AskAboutQueueResponse> delete(Stream<PartitionId> partitions) {
+        return all(partitions.map(this::delete).toList());
+    }
+
+    /** A leader must drop what it has loaded. A deleted topic has none, so its state is removed at the store. */
+    private CompletableFuture<AskAboutQueueResponse> delete(PartitionId partition) {
+        AskAboutQueueRequest.Builder request = QueueMessages.about(queue, partition);
+        return context.image().get().partition(partition).isPresent()
+                ? context.peers()
+                        .askLeader(request.setCommand(QueueMessages.message(new QueueCommand.Delete()))
+                                .build())
+                : context.peers()
+                        .askStoreAgain(request.setReset(QueueReset.newBuilder().setLeaderEpoch(Integer.MAX_VALUE))
+                                .build());
+    }
+
+    private CompletableFuture<AskAboutQueueResponse> removePositions() {
+        return context.peers()
+                .askStoreAgain(QueueMessages.about(queue)
+                        .setChangePositions(QueuePositionsChange.newBuilder().setRemoveAll(true))
+                        .build());
+    }
+
+    /** Answered with the names that are left. */
+    CompletableFuture<AskAboutQueueResponse> forget(List<String> names) {
+        return context.peers()
+                .askStoreAgain(QueueMessages.about(queue)
+                        .setForget(QueueTopicNames.newBuilder().addAllNames(names))
+                        .build());
+    }
+
+    private static CompletableFuture<AskAboutQueueResponse> then(
+            CompletableFuture<AskAboutQueueResponse> first, Supplier<CompletableFuture<AskAboutQueueResponse>> next) {
+        return first.thenCompose(answer -> answer.hasFailure() ? first : next.get());
+    }
+
+    /** The first failure, once all have answered. */
+    private static CompletableFuture<AskAboutQueueResponse> all(
+            List<CompletableFuture<AskAboutQueueResponse>> answers) {
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(done -> answers.stream()
+                        .map(CompletableFuture::join)
+                        .filter(AskAboutQueueResponse::hasFailure)
+                        .findFirst()
+                        .orElse(DONE));
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.queue.DeadRecord;
+import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.redrive.RedriveCursor;
+import io.lograft.broker.queue.store.LetterPositions;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.QueueLetter;
+import io.lograft.proto.v1.QueueRedriveCursor;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** The values of a redrive, to and from their messages. */
+public final class RedriveMessages {
+    private RedriveMessages() {}
+
+    static QueueLetter message(Letter letter) {
+        QueueLetter.Builder message = QueueLetter.newBuilder()
+                .setLetterEpoch(letter.place().epoch())
+                .setLetterOffset(letter.place().offset())
+                .setTopic(letter.topic())
+                .setPartition(letter.partition())
+                .setOffset(letter.record().offset());
+        letter.record().evidence().ifPresent(known -> {
+            QueueLetter.Evidence.Builder evidence = message.getEvidenceBuilder()
+                    .setLeaderEpoch(known.epoch())
+                    .setTimeMs(known.timeMs())
+                    .setWriterId(known.writerId());
+            known.topicId().map(QueueMessages::bytes).ifPresent(evidence::setTopicId);
+            known.digest().ifPresent(evidence::setDigest);
+        });
+        return message.build();
+    }
+
+    static Letter letter(QueueLetter message) {
+        return new Letter(
+                new LetterPlace(message.getLetterEpoch(), message.getLetterOffset()),
+                message.getTopic(),
+                message.getPartition(),
+                new DeadRecord(
+                        message.getOffset(),
+                        message.hasEvidence() ? Optional.of(evidence(message.getEvidence())) : Optional.empty()));
+    }
+
+    private static DeadRecord.Evidence evidence(QueueLetter.Evidence message) {
+        return new DeadRecord.Evidence(
+                message.getTopicId().isEmpty() ? Optional.empty() : Optional.of(topicId(message.getTopicId())),
+                message.getLeaderEpoch(),
+                message.getTimeMs(),
+                message.hasDigest() ? OptionalLong.of(message.getDigest()) : OptionalLong.empty(),
+                message.getWriterId());
+    }
+
+    static TopicId topicId(ByteString bytes) {
+        return TopicId.fromBytes(bytes.toByteArray());
+    }
+
+    public static ByteString encode(RedriveCursor cursor) {
+        QueueRedriveCursor.Builder message = QueueRedriveCursor.newBuilder()
+                .setTopicId(QueueMessages.bytes(cursor.letters().topic()))
+                .setPartition(cursor.letters().partition())
+                .setEndOffset(cursor.endOffset())
+                .addAllWaitingTopicIds(cursor.waiting().stream()
+                        .sorted()
+                        .map(QueueMessages::bytes)
+                        .toList());
+        cursor.next().ifPresent(next -> message.setNext(LetterPositions.message(cursor.letters(), next)));
+        return message.build().toByteString();
+    }
+
+    /** Empty for no bytes. Throws IllegalArgumentException for bytes that {@link #encode} did not make. */
+    public static Optional<RedriveCursor> decode(ByteString bytes) {
+        if (bytes.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            QueueRedriveCursor message = QueueRedriveCursor.parseFrom(bytes);
+            return Optional.of(new RedriveCursor(
+                    new PartitionId(topicId(message.getTopicId()), message.getPartition()),
+                    message.hasNext() ? Optional.of(LetterPositions.place(message.getNext())) : Optional.empty(),
+                    message.getEndOffset(),
+                    message.getWaitingTopicIdsList().stream()
+                            .map(RedriveMessages::topicId)
+                            .collect(Collectors.toSet())));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+            throw new IllegalArgumentException("resume is not from a response of RedriveQueue", malformed);
+        }
+    }
+}
