@@ -552,6 +552,7 @@ final class BrokerArchitectureTest {
             ROOT + "mirror",
             ROOT + "replica",
             ROOT + "replica.runtime",
+            ROOT + "report",
             ROOT + "service",
             ROOT + "service.read",
             ROOT + "validation",

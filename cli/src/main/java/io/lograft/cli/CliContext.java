@@ -1,5 +1,6 @@
 package io.lograft.cli;
 
+import io.lograft.broker.report.TerminalText;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -66,6 +67,13 @@ public record CliContext(
     /** The same with the SDK's own timeouts, for runs that measure what applications get. */
     public Lograft connectWithSdkTimeouts() {
         return Lograft.connect(options(bootstrap), credentials());
+    }
+
+    /** A command that begins with {@code lograft}, with {@code --bootstrap} if it would else ask another cluster. */
+    public String againstThisCluster(String command) {
+        return bootstrap.equals(environment.getOrDefault("LOGRAFT_BOOTSTRAP", "localhost:7400"))
+                ? command
+                : "lograft --bootstrap " + TerminalText.shellWord(bootstrap) + command.substring("lograft".length());
     }
 
     /** By {@code --security}. */

@@ -57,6 +57,7 @@ final class CliArchitectureTest {
                     "io.lograft.client.reassign",
                     "io.lograft.client.storage",
                     "io.lograft.metadata.placement",
+                    "io.lograft.metadata.setting",
                     "io.lograft.model",
                     "io.lograft.record",
                     "picocli",

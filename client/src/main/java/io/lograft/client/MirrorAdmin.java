@@ -43,8 +43,25 @@ public final class MirrorAdmin {
 
     private final AdminCalls calls;
 
-    /** The partitions that have become writable, and sentences for the operator. */
-    public record Ending(List<MirrorDescription.Partition> partitions, List<String> notes) {}
+    /**
+     * The partitions that have become writable, and sentences for the operator.
+     *
+     * @param groupsAtRisk after a failover, the groups that you must reset before their consumers start
+     */
+    public record Ending(
+            List<MirrorDescription.Partition> partitions, List<String> notes, List<GroupAtRisk> groupsAtRisk) {
+        public Ending(List<MirrorDescription.Partition> partitions, List<String> notes) {
+            this(partitions, notes, List.of());
+        }
+    }
+
+    /**
+     * A group that has no offsets here that agree with the copied records, so that it could skip some.
+     *
+     * @param topics each is a name, or names some partitions as in {@code orders:0,2}
+     * @param command the command that rewinds the group
+     */
+    public record GroupAtRisk(String group, List<String> topics, String command) {}
 
     /**
      * The outcome of comparing a partition with its source.
@@ -163,7 +180,12 @@ public final class MirrorAdmin {
                 MirrorServiceGrpc.getEndMirrorMethod(),
                 request.setTimeoutMs(timeout.toMillis()).build(),
                 timeout);
-        return new Ending(partitions(answer.getPartitionsList()), answer.getNotesList());
+        return new Ending(
+                partitions(answer.getPartitionsList()),
+                answer.getNotesList(),
+                answer.getGroupsAtRiskList().stream()
+                        .map(group -> new GroupAtRisk(group.getGroup(), group.getTopicsList(), group.getCommand()))
+                        .toList());
     }
 
     /** Compares all records of a partition that both sides have. The partition's leader reads them from the source. */

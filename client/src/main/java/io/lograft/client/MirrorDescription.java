@@ -13,7 +13,8 @@ import java.util.OptionalLong;
  * @param options as it was created, without the features that act only once
  * @param state {@code running}, {@code paused} or {@code ended}
  * @param groupCount the groups whose offsets are copied
- * @param offsetsAge the time since the last complete copy of the groups' offsets began; empty if there was none
+ * @param offsetsAge the time since the groups' offsets that are in effect here were read at the source; empty
+ *     before the first copy
  * @param notes sentences about topics and groups that are not copied
  */
 public record MirrorDescription(
@@ -30,7 +31,7 @@ public record MirrorDescription(
      * @param state {@code mirroring}, {@code waiting}, {@code stopped}, {@code failed}, {@code promoted}, {@code
      *     failed-over}, or {@code unknown} if its leader did not answer
      * @param endOffset the offset after the copied records
-     * @param sourceEndOffset the source's last stable offset, when it last answered
+     * @param sourceEndOffset the source's high watermark, when it last answered
      * @param lag the time since the copy last had all that the source had
      * @param note why it waits or has failed, or its last gap
      */

@@ -7,9 +7,11 @@ import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.kafka.source.KafkaSourceCluster;
+import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.service.AccessChanges;
+import java.security.SecureRandom;
 import java.util.function.Consumer;
 
 /** Joins a broker's mirrors to its other parts. */
@@ -19,18 +21,22 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
     static NodeMirrors of(NodeServices.Parts parts, SharedServices shared, Consumer<Throwable> fatal) {
         MirrorConfig config = parts.config().mirrors();
         MirrorFiles files = new MirrorFiles(config.directory());
-        MirrorRuntime runtime = new MirrorRuntime(
+        MirrorRuntime runtime = MirrorRuntime.onThreads(
                 new MirrorContext(
                         shared.state(),
-                        parts.session()::submit,
+                        parts.topicCommands(),
                         parts.registry(),
                         shared.reader().source(),
-                        shared.groups(),
+                        new GrpcMirrorPeers(shared.groups(), parts.peers()::channelTo),
                         parts.peers()::channelTo,
                         source -> new KafkaSourceCluster(source, files.read(source.configFile())),
                         new MirrorContext.Settings(
-                                parts.config().topics(), config.topicsInterval(), config.offsetsInterval()),
-                        Clock.SYSTEM),
+                                parts.config().topics(),
+                                parts.config().remote().newTopicSettings(),
+                                config.topicsInterval(),
+                                config.offsetsInterval()),
+                        Clock.SYSTEM,
+                        new SecureRandom()::nextLong),
                 fatal);
         parts.session().addListener((before, now, records) -> runtime.follow(now));
         return new NodeMirrors(runtime, new MirrorServiceApi(runtime, new AccessChanges(parts.session()::submit)));

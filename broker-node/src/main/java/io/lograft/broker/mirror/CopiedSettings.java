@@ -4,8 +4,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingSection;
+import io.lograft.metadata.setting.MirroredSettings;
 import io.lograft.metadata.setting.SettingTable;
 import java.util.Optional;
 import java.util.Set;
@@ -16,14 +15,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The settings that a mirrored topic takes from its source: those about its records. Those about replicas and disks
- * belong to each cluster. Pure.
+ * The values of the {@link MirroredSettings} that a mirrored topic takes from its source. Pure.
  *
  * @param refused the values that this cluster does not allow
  */
 public record CopiedSettings(SortedMap<String, String> values, SortedMap<String, String> refused) {
-    private static final Set<SettingSection> SECTIONS =
-            Set.of(SettingSection.STORAGE, SettingSection.RETENTION, SettingSection.RECORDS);
     private static final Set<String> RETENTION =
             Set.of(SettingTable.RETENTION_MS.topicKey(), SettingTable.RETENTION_BYTES.topicKey());
 
@@ -32,25 +28,19 @@ public record CopiedSettings(SortedMap<String, String> values, SortedMap<String,
         source.values().forEach((key, value) -> {
             // If the clusters' defaults differ, this one must not delete what the source keeps.
             boolean decidesDeletion = RETENTION.contains(key) || key.equals(SettingTable.CLEANUP_POLICY.topicKey());
-            if (isCopied(key) && (decidesDeletion || !source.defaults().contains(key))) {
+            if (MirroredSettings.isCopied(key)
+                    && (decidesDeletion || !source.defaults().contains(key))) {
                 (SettingTable.ofTopics().get(key).allows(value) ? copied.values : copied.refused).put(key, value);
             }
         });
         return copied;
     }
 
-    private static boolean isCopied(String key) {
-        Setting<?> setting = SettingTable.ofTopics().get(key);
-        // Without its opt-in, the copy of a dead-letter topic would refuse its queue after a promotion.
-        return setting != null
-                && (SECTIONS.contains(setting.section()) || key.equals(SettingTable.TAKES_DEAD_LETTERS.topicKey()))
-                && !key.equals(SettingTable.FLUSH_MODE.topicKey());
-    }
-
     /** The change that gives a topic these settings; empty if it has them. */
     Optional<MetadataCommand.AlterTopic> changeOf(TopicImage topic, Mirror mirror) {
-        Predicate<String> isOwn =
-                key -> !isCopied(key) || refused.containsKey(key) || (mirror.keepsRecords() && RETENTION.contains(key));
+        Predicate<String> isOwn = key -> !MirroredSettings.isCopied(key)
+                || refused.containsKey(key)
+                || (mirror.keepsRecords() && RETENTION.contains(key));
         SortedMap<String, String> set = new TreeMap<>(values);
         set.entrySet().removeAll(topic.configs().entrySet());
         set.keySet().removeIf(isOwn);

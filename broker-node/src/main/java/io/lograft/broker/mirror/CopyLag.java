@@ -47,7 +47,7 @@ public final class CopyLag {
         }
     }
 
-    /** The source's last stable offset when it last answered; -1 if it never did. */
+    /** The source's high watermark when it last answered; -1 if it never did. */
     public long sourceEndOffset() {
         return sourceEndOffset;
     }

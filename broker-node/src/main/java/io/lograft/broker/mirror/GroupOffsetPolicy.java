@@ -64,6 +64,11 @@ public final class GroupOffsetPolicy {
         due.forEach((partition, position) -> ofGroup.put(partition, new Handled(position, nowMs)));
     }
 
+    /** True if an offset of the source has been copied, or has given way to a later one here. */
+    public boolean hasHandled(String group, TopicPartition partition) {
+        return last(group, partition) != null;
+    }
+
     /** Forgets the groups that the source no longer has. */
     public void retain(Set<String> groups) {
         handled.keySet().retainAll(groups);

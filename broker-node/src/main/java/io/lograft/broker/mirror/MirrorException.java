@@ -29,6 +29,11 @@ public final class MirrorException extends RuntimeException {
         return cause instanceof MirrorException known ? known : ofSource("the source's answer is not usable: " + cause);
     }
 
+    /** The same failure with one more sentence. */
+    MirrorException and(String sentence) {
+        return new MirrorException(code, getMessage() + ". " + sentence);
+    }
+
     public ErrorCode code() {
         return code;
     }

@@ -33,6 +33,12 @@ public final class PartitionCopy {
     /** Where tombstones are kept for a shorter time, every reader misses some, and no mirror could run. */
     static final long TOMBSTONE_MS_MIN = 3_600_000;
 
+    /** A cause of lag is named only if the lag is this long, because short transactions are always open somewhere. */
+    private static final long NOTABLE_LAG_MS = 2_000;
+
+    /** A source that throttles sends records in between. */
+    private static final long THROTTLED_MS = 30_000;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /** See the class comment. */
@@ -67,6 +73,10 @@ public final class PartitionCopy {
     /** The copy has failed for that reason in this backlog, so a resume means that the operator accepts it. */
     private boolean hasWarnedOfTombstones;
 
+    /** The copy has all that the source gives to committed readers, and the source has more. */
+    private boolean isHeldBack;
+
+    private long throttledAtMs = NEVER;
     private long nextOffset;
     private int lastEpoch = -1;
     private long committedOffset;
@@ -159,6 +169,7 @@ public final class PartitionCopy {
     private void answered(SourceAnswer answer, long nowMs, List<CopyEffect> effects) {
         switch (answer) {
             case SourceAnswer.Unavailable(String reason) -> interrupt(reason, nowMs);
+            case SourceAnswer.Throttled throttled -> throttledAtMs = nowMs;
             case SourceAnswer.Diverged(long end) ->
                 doubt(
                         "the source has lost records: it was truncated to offset " + end + ", and the copy ends at "
@@ -218,7 +229,9 @@ public final class PartitionCopy {
 
     private void copy(SourceAnswer.Records answer, long nowMs, List<CopyEffect> effects) {
         SourceBatches batches = new SourceBatches(answer, nextOffset);
-        lag.sourceEndsAt(answer.lastStableOffset(), committedOffset, nowMs);
+        lag.sourceEndsAt(answer.highWatermark(), committedOffset, nowMs);
+        isHeldBack =
+                batches.nextOffset() >= answer.lastStableOffset() && answer.lastStableOffset() < answer.highWatermark();
         hasWarnedOfTombstones &= mayMissTombstones(nowMs);
         if (batches.hasHoles() && mayMissTombstones(nowMs) && !hasWarnedOfTombstones) {
             hasWarnedOfTombstones = true;
@@ -321,6 +334,19 @@ public final class PartitionCopy {
     /** Why the copy waits or has failed; empty once it makes progress again. */
     public String trouble() {
         return trouble;
+    }
+
+    /** Why the copy lags, or last lagged, though it is in no trouble; empty if that is not known. */
+    public String causeOfLag(long nowMs) {
+        if (lag.watchedMillis(nowMs) < NOTABLE_LAG_MS) {
+            return "";
+        }
+        if (isHeldBack) {
+            return "an open transaction at the source holds the copy back";
+        }
+        return throttledAtMs != NEVER && nowMs - throttledAtMs < THROTTLED_MS
+                ? "the source throttles the mirror, which is over a quota there"
+                : "";
     }
 
     public CopyLag lag() {

@@ -12,7 +12,8 @@ public sealed interface SourceAnswer {
      * @param bytes in any of Kafka's formats. The first batch may begin before the offset, and the last may be cut off
      * @param logStartOffset -1 if the source does not tell it
      */
-    record Records(ByteBuffer bytes, List<Aborted> aborted, long logStartOffset, long lastStableOffset)
+    record Records(
+            ByteBuffer bytes, List<Aborted> aborted, long logStartOffset, long lastStableOffset, long highWatermark)
             implements SourceAnswer {}
 
     /** A transaction whose batches are among the records. */
@@ -23,6 +24,9 @@ public sealed interface SourceAnswer {
 
     /** The epoch of the last batch that was read ends at this offset, which is before the one asked for. */
     record Diverged(long endOffset) implements SourceAnswer {}
+
+    /** The source has sent nothing, because the mirror is over its quota there. The connection waits by itself. */
+    record Throttled() implements SourceAnswer {}
 
     /** Trouble that may pass, such as a change of leader. */
     record Unavailable(String reason) implements SourceAnswer {}

@@ -44,11 +44,23 @@ public interface SourceCluster extends AutoCloseable {
     /** A committed offset. */
     record Position(long offset, String metadata) {}
 
-    /** A group, with its committed offsets. A queue has none. */
-    record GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, boolean isQueue) {}
+    /** A group. Only one of consumers has offsets. */
+    record GroupState(boolean hasMembers, Map<TopicPartition, Position> offsets, Kind kind) {
+        /** A group is forbidden if the source lists it, but does not let the mirror's user describe it. */
+        public enum Kind {
+            CONSUMERS,
+            QUEUE,
+            FORBIDDEN
+        }
+    }
 
-    /** The ACLs, and those that have no form here as text. */
-    record Acls(List<AccessRule> rules, List<String> foreign) {}
+    /**
+     * The ACLs.
+     *
+     * @param foreign those that have no form here, as text
+     * @param foreignDenials those of them that deny something about a topic, a group or a transactional id
+     */
+    record Acls(List<AccessRule> rules, List<String> foreign, List<String> foreignDenials) {}
 
     /** With all topics. */
     CompletableFuture<SourceView> view();

@@ -56,13 +56,26 @@ public record SourceView(
                         + TopicRules.abbreviate(clusterId) + " now, not to " + source.clusterId());
     }
 
+    /** This view. Throws {@link MirrorException} if it is of another cluster than the mirror's source. */
+    public SourceView checkedFor(Mirror mirror) {
+        replacement(mirror).ifPresent(reason -> {
+            throw MirrorException.ofSource(reason);
+        });
+        return this;
+    }
+
+    /** An old source has no topic ids. */
+    static boolean mayBeSame(TopicId one, TopicId other) {
+        return one.equals(other) || List.of(one, other).contains(TopicLink.Origin.NO_ID);
+    }
+
     /** Says so if the cluster, or the topic in it, is not the one that has been copied. */
     public Optional<String> replacement(Mirror mirror, TopicLink link, String topic) {
         TopicId copied = link.origin().topicId();
         return replacement(mirror)
                 .or(() -> Optional.ofNullable(topics.get(topic))
                         .map(Topic::id)
-                        .filter(id -> !id.equals(copied) && !List.of(id, copied).contains(TopicLink.Origin.NO_ID))
+                        .filter(id -> !mayBeSame(id, copied))
                         .map(id -> "topic " + topic + " was deleted and recreated at the source"));
     }
 }

@@ -2,8 +2,10 @@ package io.lograft.broker.monitoring;
 
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ record MirrorEvents(ClusterImage before, ClusterImage now) {
             case MetadataRecord.RemoveMirrorRecord(String name) -> ofMirror(name);
             case MetadataRecord.LinkRecord(TopicLink link) ->
                 now.mirrors().link(link.topic()).map(this::ofLink).orElse(List.of());
+            case MetadataRecord.MirrorProgressRecord(MirrorProgress progress) -> ofProgress(progress.mirror());
             case MetadataRecord.RemoveLinkRecord removed -> List.of();
         };
     }
@@ -27,6 +30,21 @@ record MirrorEvents(ClusterImage before, ClusterImage now) {
                 ? List.of()
                 : List.of(
                         "mirror " + name + " " + mirror.map(MirrorEvents::state).orElse("was deleted"));
+    }
+
+    private List<String> ofProgress(String name) {
+        MirrorProgress former = before.mirrors().progress(name);
+        MirrorProgress progress = now.mirrors().progress(name);
+        if (!former.frozen().containsAll(progress.frozen())) {
+            return List.of("mirror " + name + " sets read.only=true at its source on "
+                    + Amount.some(List.copyOf(progress.frozen())));
+        }
+        boolean wasUndoing = former.attempt()
+                .filter(attempt -> attempt.step() == MirrorProgress.Step.UNDOING)
+                .isPresent();
+        return wasUndoing && progress.attempt().isEmpty()
+                ? List.of("mirror " + name + " has undone an unfinished promotion or failover")
+                : List.of();
     }
 
     private static String state(Mirror mirror) {

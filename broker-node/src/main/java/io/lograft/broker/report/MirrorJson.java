@@ -57,7 +57,16 @@ public final class MirrorJson {
     }
 
     public static Map<String, Object> of(MirrorAdmin.Ending ending) {
-        return Json.object("partitions", partitions(ending.partitions()), "notes", ending.notes());
+        return Json.object(
+                "partitions",
+                partitions(ending.partitions()),
+                "notes",
+                ending.notes(),
+                "groupsAtRisk",
+                ending.groupsAtRisk().stream()
+                        .map(group -> Json.object(
+                                "group", group.group(), "topics", group.topics(), "command", group.command()))
+                        .toList());
     }
 
     private static List<Map<String, Object>> partitions(List<MirrorDescription.Partition> partitions) {

@@ -2,6 +2,7 @@ package io.lograft.broker.service;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
@@ -39,6 +40,7 @@ public record RemoteStorageGuard(
         return switch (command) {
             case MetadataCommand.CreateTopic create -> asksForUploads(create.configs());
             case MetadataCommand.PlaceTopic place -> asksForUploads(place.topic());
+            case MetadataCommand.AlterMirror(MirrorChange.LinkNew mirrored) -> asksForUploads(mirrored.topic());
             case MetadataCommand.AlterTopic alter -> asksForUploads(alter.set());
             case MetadataCommand.ChangeTopics all ->
                 all.changes().stream().anyMatch(RemoteStorageGuard::asksForUploads);

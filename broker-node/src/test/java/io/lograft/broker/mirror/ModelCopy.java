@@ -125,6 +125,14 @@ final class ModelCopy {
         return copy.lag().millis(nowMs, 1_000);
     }
 
+    String causeOfLag() {
+        return copy.causeOfLag(nowMs);
+    }
+
+    void pass(long ms) {
+        nowMs += ms;
+    }
+
     long start() {
         return start;
     }

@@ -134,7 +134,7 @@ final class ModelSource {
                 .filter(transaction -> transaction.getValue() >= place.offset())
                 .map(transaction -> new SourceAnswer.Aborted(PRODUCER, transaction.getKey()))
                 .toList();
-        return new SourceAnswer.Records(bytes, aborted, start, stableOffset());
+        return new SourceAnswer.Records(bytes, aborted, start, stableOffset(), end);
     }
 
     long stableOffset() {

@@ -57,6 +57,38 @@ class PartitionCopyTest {
         }
     }
 
+    @Test
+    void aThrottledAnswerDoesNotMakeTheCopyCompareItsTailAgain() {
+        source.write(3, Compression.NONE);
+        copy.settle();
+        copy.pass(5_000);
+
+        copy.on(new CopyEvent.ReadSent());
+        copy.on(new CopyEvent.Answered(new SourceAnswer.Throttled()));
+
+        assertThat(copy.core().phase()).isEqualTo(PartitionCopy.Phase.COPYING);
+        assertThat(copy.core().nextRead().orElseThrow().offset()).isEqualTo(3);
+        assertThat(copy.core().trouble()).isEmpty();
+        assertThat(copy.causeOfLag()).contains("throttles");
+    }
+
+    @Test
+    void recordsBehindAnOpenTransactionCountAsLag() {
+        source.write(1, Compression.NONE);
+        source.writeInTransaction(1);
+        source.write(30, Compression.NONE);
+        copy.settle();
+
+        assertThat(copy.end()).isEqualTo(1);
+        assertThat(copy.core().lag().sourceEndOffset()).isEqualTo(32);
+        assertThat(copy.lagMs()).isGreaterThan(9_000);
+        assertThat(copy.causeOfLag()).contains("open transaction");
+
+        source.endTransaction(COMMIT);
+        copy.settle();
+        assertThat(copy.causeOfLag()).isEmpty();
+    }
+
     private static void step(Random random, ModelSource source, ModelCopy copy) {
         switch (random.nextInt(24)) {
             case 0, 1, 2 -> source.write(1 + random.nextInt(4), Compression.NONE);
@@ -269,7 +301,7 @@ class PartitionCopyTest {
                         messages)
                 .buffer();
 
-        SourceBatches batches = new SourceBatches(new SourceAnswer.Records(set, List.of(), 0, 43), 41);
+        SourceBatches batches = new SourceBatches(new SourceAnswer.Records(set, List.of(), 0, 43, 43), 41);
 
         assertThat(batches.fault()).isEmpty();
         assertThat(batches.nextOffset()).isEqualTo(43);

@@ -328,10 +328,7 @@ final class ResetOffsetsCommand extends ClusterVerb {
         moves.stream()
                 .filter(move -> move.before().isPresent() && move.before().getAsLong() != move.after())
                 .forEach(move -> before.put(move.topicPartition(), move.before().getAsLong()));
-        String standard = context.environment().getOrDefault("LOGRAFT_BOOTSTRAP", "localhost:7400");
-        String command = context.bootstrap().equals(standard)
-                ? "lograft group "
-                : "lograft --bootstrap " + TerminalText.shellWord(context.bootstrap()) + " group ";
+        String command = context.againstThisCluster("lograft group ");
         if (!before.isEmpty()) {
             return Optional.of(command + "reset-offsets " + TerminalText.shellWord(id) + " --to-offsets "
                     + PartitionList.write(before) + " --execute");

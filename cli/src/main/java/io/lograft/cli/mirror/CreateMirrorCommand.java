@@ -91,12 +91,21 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
         MirrorAdmin mirrors = cluster.admin().mirrors();
         NewMirror mirror = mirror();
         List<String> notes = new ArrayList<>();
-        if (isReverse) {
-            WayBack wayBack = new WayBack(
-                    cluster, mirrors.plan(mirror), saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
-            notes.addAll(isDryRun ? wayBack.preview() : wayBack.prepare());
+        MirrorPlan made;
+        if (!isReverse) {
+            made = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
+        } else {
+            made = mirrors.plan(mirror);
+            WayBack wayBack =
+                    new WayBack(cluster, made, saveFile == null ? Path.of(name + "-unmirrored.jsonl") : saveFile);
+            if (isDryRun) {
+                notes.addAll(wayBack.preview());
+            } else {
+                wayBack.prepare();
+                made = mirrors.create(mirror);
+                notes.addAll(wayBack.finish());
+            }
         }
-        MirrorPlan made = isDryRun ? mirrors.plan(mirror) : mirrors.create(mirror);
         notes.addAll(made.notes());
         MirrorPlan plan = new MirrorPlan(made.topics(), made.groups(), made.aclCount(), notes);
         return Result.of(MirrorJson.of(plan), out -> print(out, plan));

@@ -2,6 +2,7 @@ package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.report.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ClusterVerb;
@@ -183,10 +184,19 @@ public final class MirrorCommand extends NounCommand {
             return Duration.ofSeconds(seconds);
         }
 
-        static Result result(MirrorAdmin.Ending ending) {
+        static Result result(CliContext context, MirrorAdmin.Ending answer) {
+            List<MirrorAdmin.GroupAtRisk> groups = answer.groupsAtRisk().stream()
+                    .map(group -> new MirrorAdmin.GroupAtRisk(
+                            group.group(), group.topics(), context.againstThisCluster(group.command())))
+                    .toList();
+            MirrorAdmin.Ending ending = new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups);
             return Result.of(MirrorJson.of(ending), out -> {
                 out.print(MirrorTables.partitions(ending.partitions()));
                 MirrorTables.printNotes(out, ending.notes());
+                if (!groups.isEmpty()) {
+                    out.println("These groups could skip records. Rewind them before their consumers start:");
+                    groups.forEach(group -> out.println("  " + TerminalText.escapeLine(group.command())));
+                }
             });
         }
     }
@@ -202,7 +212,7 @@ public final class MirrorCommand extends NounCommand {
     static final class PromoteMirror extends EndingVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
-            return result(cluster.admin().mirrors().promote(name, topics, timeout()));
+            return result(context, cluster.admin().mirrors().promote(name, topics, timeout()));
         }
     }
 
@@ -211,13 +221,13 @@ public final class MirrorCommand extends NounCommand {
             name = "failover",
             description = {
                 "Make mirrored topics writable without asking the source, because it is gone.",
-                "Records that were not copied yet are missing. It prints the lag that was last known."
+                "Records that were not copied yet are missing. It prints the lag that was last known, and the groups to rewind."
             },
             footer = {"", "Example:", "  lograft mirror failover old"})
     static final class FailOverMirror extends EndingVerb {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
-            return result(cluster.admin().mirrors().failOver(name, topics, timeout()));
+            return result(context, cluster.admin().mirrors().failOver(name, topics, timeout()));
         }
     }
 

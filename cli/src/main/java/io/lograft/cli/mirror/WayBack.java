@@ -9,6 +9,8 @@ import io.lograft.client.ConsumerRecord;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.MirrorPlan;
+import io.lograft.client.TopicDescription;
+import io.lograft.metadata.setting.MirroredSettings;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
@@ -20,11 +22,12 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -32,6 +35,9 @@ import java.util.TreeMap;
  * Prepares the topics of a former source for a mirror in the other direction. A topic that has only records that both
  * clusters share stays. A topic with more cannot be cut, because a log never takes back a committed offset. So its extra
  * records are saved to a file, and it is deleted, for the mirror to copy it again.
+ *
+ * <p>The command can be repeated after an interruption at any point. The records get their file's name only when they are
+ * complete, and a {@link WayBackJournal} is on disk before that.
  */
 final class WayBack {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -41,17 +47,22 @@ final class WayBack {
     private final Admin admin;
     private final List<MirrorPlan.Topic> topics;
     private final Path file;
+    private final Path journalFile;
+    private Optional<WayBackJournal> journal;
 
     /** The offsets of a partition that the other cluster never got. */
     private record Rest(long fromOffset, long endOffset) {}
 
-    WayBack(Lograft cluster, MirrorPlan plan, Path file) {
+    WayBack(Lograft cluster, MirrorPlan plan, Path file) throws IOException {
         this.cluster = cluster;
         this.admin = cluster.admin();
         this.topics = plan.topics().stream()
                 .filter(topic -> topic.action().equals("reverse"))
                 .toList();
         this.file = file;
+        this.journalFile = file.resolveSibling(file.getFileName() + ".pending");
+        // No topic is deleted before the records have their file.
+        this.journal = Files.exists(file) ? WayBackJournal.read(journalFile) : Optional.empty();
     }
 
     /** Says what {@link #prepare} would do. */
@@ -68,24 +79,94 @@ final class WayBack {
                         + " to " + file + ", delete " + Amount.some(names(rests)) + " here, and copy them again");
     }
 
-    /** Returns what it did, for the operator. */
-    List<String> prepare() throws IOException {
+    /** Makes the topics read-only, and deletes those with records of their own after it has saved them. */
+    void prepare() throws IOException {
+        // These refusals come before any change.
+        checkFile(rests());
         topics.forEach(topic -> admin.alterTopic(topic.name(), Map.of("read.only", "true"), List.of()));
         SortedMap<TopicPartition, Rest> rests = rests();
-        if (rests.isEmpty()) {
-            return List.of();
-        }
-        long count = save(rests);
-        // A leader learns a moment later that its topic is read-only, and the markers of transactions still arrive.
-        if (!rests().equals(rests)) {
-            Files.delete(file);
-            throw new CliFailure(
-                    "STILL_WRITTEN",
-                    "records or transaction markers arrived while the topics were saved; run the command again");
+        checkFile(rests);
+        if (!rests.isEmpty() && journal.isEmpty()) {
+            Path draft = file.resolveSibling(file.getFileName() + ".part");
+            long count = save(rests, draft);
+            // A leader learns a moment later that its topic is read-only, and the markers of transactions still arrive.
+            if (!rests().equals(rests)) {
+                Files.delete(draft);
+                throw new CliFailure(
+                        "STILL_WRITTEN",
+                        "records or transaction markers arrived while the topics were saved; run the command again."
+                                + readOnlyTopics());
+            }
+            journal = Optional.of(journalOf(rests, count));
+            journal.get().write(journalFile);
+            WayBackJournal.publish(draft, file);
         }
         names(rests).forEach(admin::deleteTopic);
-        return List.of("saved " + Amount.of(count, "record") + " that the source lacks to " + file + ". "
-                + Amount.some(names(rests)) + " had more than the source, and will be copied again in full");
+    }
+
+    /** A sentence for the message of a failure. */
+    private String readOnlyTopics() {
+        return " These topics keep read.only=true meanwhile: "
+                + Amount.some(topics.stream().map(MirrorPlan.Topic::name).toList());
+    }
+
+    /** A file of an earlier run may have the only copy of its records. */
+    private void checkFile(SortedMap<TopicPartition, Rest> rests) {
+        boolean areSaved = rests.entrySet().stream()
+                .allMatch(rest -> journal.filter(saved -> saved.covers(
+                                rest.getKey(),
+                                admin.describeTopic(rest.getKey().topic()).id().toString(),
+                                rest.getValue().endOffset()))
+                        .isPresent());
+        if (!areSaved && Files.exists(file)) {
+            throw new CliFailure(
+                    "FILE_EXISTS",
+                    file + " exists, and lacks records of " + Amount.some(names(rests))
+                            + " that must be saved; name a new file with --save");
+        }
+    }
+
+    private WayBackJournal journalOf(SortedMap<TopicPartition, Rest> rests, long recordCount) {
+        SortedMap<String, WayBackJournal.Topic> saved = new TreeMap<>();
+        for (String name : names(rests)) {
+            TopicDescription topic = admin.describeTopic(name);
+            SortedMap<String, String> settings = new TreeMap<>(topic.configs());
+            settings.keySet().removeIf(key -> !MirroredSettings.isOfCluster(key));
+            saved.put(name, new WayBackJournal.Topic(topic.id().toString(), new TreeMap<>(), settings));
+        }
+        rests.forEach(
+                (partition, rest) -> saved.get(partition.topic()).ends().put(partition.partition(), rest.endOffset()));
+        return new WayBackJournal(recordCount, saved);
+    }
+
+    /** Gives the topics that the mirror has recreated their own settings back. Returns notes for the operator. */
+    List<String> finish() throws IOException {
+        if (journal.isEmpty()) {
+            return List.of();
+        }
+        List<String> notes = new ArrayList<>();
+        notes.add(
+                "saved " + Amount.of(journal.get().recordCount(), "record") + " that the source lacks to " + file + ". "
+                        + Amount.some(List.copyOf(journal.get().topics().keySet()))
+                        + " had more than the source, and will be copied again in full");
+        boolean isComplete = true;
+        for (Map.Entry<String, WayBackJournal.Topic> topic :
+                journal.get().topics().entrySet()) {
+            SortedMap<String, String> settings = topic.getValue().settings();
+            try {
+                if (!settings.isEmpty()) {
+                    admin.alterTopic(topic.getKey(), settings, List.of());
+                }
+            } catch (LograftException refused) {
+                isComplete = false;
+                notes.add("topic " + topic.getKey() + " lacks its former settings " + settings
+                        + ". Fix the cause, and repeat the command: " + refused.getMessage());
+            }
+        }
+        if (isComplete) {
+            Files.delete(journalFile);
+        }
+        return notes;
     }
 
     private SortedMap<TopicPartition, Rest> rests() {
@@ -122,18 +203,19 @@ final class WayBack {
     }
 
     /** Writes the committed records in the form of {@code consume --output json}, and waits until they are on disk. */
-    private long save(SortedMap<TopicPartition, Rest> rests) throws IOException {
+    private long save(SortedMap<TopicPartition, Rest> rests, Path draft) throws IOException {
         Map<TopicPartition, Long> starts = admin.beginningOffsets(rests.keySet());
         admin.endOffsets(rests.keySet(), Isolation.COMMITTED).forEach((partition, stable) -> {
             if (stable < rests.get(partition).endOffset()) {
                 throw new LograftException(
                         ErrorCode.UNSAFE_CHANGE,
                         "a transaction is open in " + partition
-                                + "; abort it, or wait for its timeout (lograft transaction list --open)");
+                                + "; abort it, or wait for its timeout (lograft transaction list --open)."
+                                + readOnlyTopics());
             }
         });
         long count = 0;
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (FileChannel channel = WayBackJournal.create(draft);
                 Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8);
                 Consumer consumer = cluster.consumer()) {
             for (Map.Entry<TopicPartition, Rest> rest : rests.entrySet()) {

@@ -7,20 +7,27 @@ import com.google.protobuf.Message;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.StoredChangeOver;
+import io.lograft.proto.v1.StoredChangeOverStep;
 import io.lograft.proto.v1.StoredCommand.AlterMirror;
 import io.lograft.proto.v1.StoredCopyFailure;
 import io.lograft.proto.v1.StoredCopyGap;
+import io.lograft.proto.v1.StoredGroupAtRisk;
 import io.lograft.proto.v1.StoredLinkState;
 import io.lograft.proto.v1.StoredMirror;
+import io.lograft.proto.v1.StoredMirrorProgress;
 import io.lograft.proto.v1.StoredMirrorState;
 import io.lograft.proto.v1.StoredRecord;
 import io.lograft.proto.v1.StoredTopicLink;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Mirrors and the links of their topics, in the form of the metadata log. Stateless; any thread. */
 final class MirrorCodec {
@@ -47,6 +54,16 @@ final class MirrorCodec {
                 stored.getFailBuilder().setTopicId(bytes(id.topic())).setFailure(failure(id.partition(), reason));
             case MirrorChange.Skip(PartitionId id, TopicLink.Gap gap) ->
                 stored.getSkipBuilder().setTopicId(bytes(id.topic())).setGap(gap(id.partition(), gap));
+            case MirrorChange.TakeStep step ->
+                stored.getTakeStepBuilder()
+                        .setMirror(step.mirror())
+                        .setReplacedAttempt(step.replacedAttempt())
+                        .setAttempt(attempt(step.attempt()));
+            case MirrorChange.Complete complete -> stored.setComplete(completion(complete));
+            case MirrorChange.Undone(String name, long attempt) ->
+                stored.getUndoneBuilder().setMirror(name).setAttempt(attempt);
+            case MirrorChange.NameGroupsAtRisk named ->
+                stored.getNameGroupsAtRiskBuilder().setMirror(named.mirror()).addAllGroups(groups(named.groups()));
         }
         return stored.build();
     }
@@ -83,6 +100,19 @@ final class MirrorCodec {
                                 topicId(stored.getSkip().getTopicId()),
                                 stored.getSkip().getGap().getPartition()),
                         gap(stored.getSkip().getGap()));
+            case TAKE_STEP ->
+                new MirrorChange.TakeStep(
+                        stored.getTakeStep().getMirror(),
+                        stored.getTakeStep().getReplacedAttempt(),
+                        attempt(stored.getTakeStep().getAttempt()));
+            case COMPLETE -> completion(stored.getComplete());
+            case UNDONE ->
+                new MirrorChange.Undone(
+                        stored.getUndone().getMirror(), stored.getUndone().getAttempt());
+            case NAME_GROUPS_AT_RISK ->
+                new MirrorChange.NameGroupsAtRisk(
+                        stored.getNameGroupsAtRisk().getMirror(),
+                        groups(stored.getNameGroupsAtRisk().getGroupsList()));
             case CHANGE_NOT_SET -> throw new UnknownMetadataException("a change of a mirror that names nothing");
         };
     }
@@ -92,6 +122,8 @@ final class MirrorCodec {
             case MetadataRecord.MirrorRecord(Mirror mirror) -> stored.setMirror(mirror(mirror));
             case MetadataRecord.RemoveMirrorRecord(String name) ->
                 stored.getRemoveMirrorBuilder().setName(name);
+            case MetadataRecord.MirrorProgressRecord(MirrorProgress progress) ->
+                stored.setMirrorProgress(progress(progress));
             case MetadataRecord.LinkRecord(TopicLink link) -> stored.setTopicLink(link(link));
             case MetadataRecord.RemoveLinkRecord(TopicId topic) ->
                 stored.getRemoveTopicLinkBuilder().setTopicId(bytes(topic));
@@ -149,6 +181,77 @@ final class MirrorCodec {
                 state(stored.getState()),
                 stored.getEndOffsetsList(),
                 new TopicLink.Findings(failures, gaps));
+    }
+
+    private static StoredMirrorProgress progress(MirrorProgress progress) {
+        StoredMirrorProgress.Builder stored = StoredMirrorProgress.newBuilder()
+                .setMirror(progress.mirror())
+                .addAllGroupsAtRisk(groups(progress.groupsAtRisk()));
+        progress.attempt().ifPresent(attempt -> stored.setAttempt(attempt(attempt)));
+        return stored.build();
+    }
+
+    static MirrorProgress progress(StoredMirrorProgress stored) {
+        requireKnown(stored);
+        return new MirrorProgress(
+                stored.getMirror(),
+                stored.hasAttempt() ? Optional.of(attempt(stored.getAttempt())) : Optional.empty(),
+                groups(stored.getGroupsAtRiskList()));
+    }
+
+    private static StoredChangeOver attempt(MirrorProgress.Attempt attempt) {
+        return StoredChangeOver.newBuilder()
+                .setId(attempt.id())
+                .setBrokerId(attempt.broker())
+                .setStep(StoredChangeOverStep.valueOf("STORED_CHANGE_OVER_STEP_" + attempt.step()))
+                .addAllTopicIds(
+                        attempt.topics().stream().map(topic -> bytes(topic)).toList())
+                .addAllFrozenTopics(attempt.frozen())
+                .build();
+    }
+
+    private static MirrorProgress.Attempt attempt(StoredChangeOver stored) {
+        return new MirrorProgress.Attempt(
+                stored.getId(),
+                stored.getBrokerId(),
+                MirrorProgress.Step.valueOf(stored.getStep().name().replace("STORED_CHANGE_OVER_STEP_", "")),
+                stored.getTopicIdsList().stream().map(ProtoFields::topicId).toList(),
+                new TreeSet<>(stored.getFrozenTopicsList()));
+    }
+
+    private static AlterMirror.Complete completion(MirrorChange.Complete complete) {
+        AlterMirror.Complete.Builder stored = AlterMirror.Complete.newBuilder()
+                .setMirror(complete.mirror())
+                .setAttempt(complete.attempt())
+                .setState(state(complete.state()))
+                .setEndsMirror(complete.endsMirror());
+        complete.endOffsets()
+                .forEach((topic, ends) ->
+                        stored.addTopicsBuilder().setTopicId(bytes(topic)).addAllEndOffsets(ends));
+        return stored.build();
+    }
+
+    private static MirrorChange.Complete completion(AlterMirror.Complete stored) {
+        SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
+        stored.getTopicsList()
+                .forEach(topic -> ends.put(topicId(topic.getTopicId()), List.copyOf(topic.getEndOffsetsList())));
+        return new MirrorChange.Complete(
+                stored.getMirror(), stored.getAttempt(), state(stored.getState()), ends, stored.getEndsMirror());
+    }
+
+    private static List<StoredGroupAtRisk> groups(SortedMap<String, List<String>> groups) {
+        return groups.entrySet().stream()
+                .map(group -> StoredGroupAtRisk.newBuilder()
+                        .setGroup(group.getKey())
+                        .addAllTopics(group.getValue())
+                        .build())
+                .toList();
+    }
+
+    private static SortedMap<String, List<String>> groups(List<StoredGroupAtRisk> stored) {
+        SortedMap<String, List<String>> groups = new TreeMap<>();
+        stored.forEach(group -> groups.put(group.getGroup(), List.copyOf(group.getTopicsList())));
+        return groups;
     }
 
     private static StoredCopyFailure failure(int partition, String reason) {

@@ -111,6 +111,8 @@ public final class RecordCodec {
             case ACCESS -> new MetadataRecord.AccessRecord(AccessItems.entry(stored.getAccess()));
             case REMOVE_ACCESS -> new MetadataRecord.RemoveAccessRecord(AccessItems.entry(stored.getRemoveAccess()));
             case MIRROR -> new MetadataRecord.MirrorRecord(MirrorCodec.mirror(stored.getMirror()));
+            case MIRROR_PROGRESS ->
+                new MetadataRecord.MirrorProgressRecord(MirrorCodec.progress(stored.getMirrorProgress()));
             case REMOVE_MIRROR ->
                 new MetadataRecord.RemoveMirrorRecord(stored.getRemoveMirror().getName());
             case TOPIC_LINK -> new MetadataRecord.LinkRecord(MirrorCodec.link(stored.getTopicLink()));

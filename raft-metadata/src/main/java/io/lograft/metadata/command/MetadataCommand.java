@@ -297,7 +297,9 @@ public sealed interface MetadataCommand {
     record AlterMirror(MirrorChange change) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.KAFKA_PARITY;
+            return change instanceof MirrorChange.OfProgress
+                    ? MetadataVersion.STORED_PROCEDURES
+                    : MetadataVersion.KAFKA_PARITY;
         }
     }
 

@@ -262,7 +262,15 @@ public sealed interface MetadataRecord {
 
         @Override
         public List<String> removedKeys() {
-            return List.of(key());
+            return List.of(key(), mirrorProgressKey(name));
+        }
+    }
+
+    /** The progress of a mirror. It is removed with its mirror. */
+    record MirrorProgressRecord(MirrorProgress progress) implements MirroringRecord {
+        @Override
+        public String key() {
+            return mirrorProgressKey(progress.mirror());
         }
     }
 
@@ -289,6 +297,10 @@ public sealed interface MetadataRecord {
 
     private static String mirrorKey(String name) {
         return "mirror/name/" + name;
+    }
+
+    private static String mirrorProgressKey(String name) {
+        return "mirror/progress/" + name;
     }
 
     private static String linkKey(TopicId topic) {

@@ -3,6 +3,7 @@ package io.lograft.metadata.command;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
+import java.util.SortedMap;
 
 /** The content of {@link MetadataCommand.AlterMirror}. Each change can be repeated without harm. */
 public sealed interface MirrorChange {
@@ -37,4 +38,31 @@ public sealed interface MirrorChange {
 
     /** A leader has passed over offsets that the source no longer has. */
     record Skip(PartitionId partition, TopicLink.Gap gap) implements MirrorChange {}
+
+    /** A change of a {@link MirrorProgress}, which needs {@link MetadataVersion#STORED_PROCEDURES}. */
+    sealed interface OfProgress extends MirrorChange {
+        String mirror();
+    }
+
+    /**
+     * Stores a step of an attempt. Its topics stop at {@code STOPPING}, and all other read-only topics are copied.
+     *
+     * @param replacedAttempt the step is refused unless the stored attempt is this one, or the step's own
+     */
+    record TakeStep(String mirror, long replacedAttempt, MirrorProgress.Attempt attempt) implements OfProgress {}
+
+    /** Makes all topics of an attempt that is at {@code STOPPING} writable, and removes the attempt. */
+    record Complete(
+            String mirror,
+            long attempt,
+            TopicLink.State state,
+            SortedMap<TopicId, List<Long>> endOffsets,
+            boolean endsMirror)
+            implements OfProgress {}
+
+    /** Removes an attempt whose changes at the source are undone. */
+    record Undone(String mirror, long attempt) implements OfProgress {}
+
+    /** Replaces {@link MirrorProgress#groupsAtRisk}. */
+    record NameGroupsAtRisk(String mirror, SortedMap<String, List<String>> groups) implements OfProgress {}
 }

@@ -49,6 +49,8 @@ public final class MirrorRules {
                 ofLink(image, partition.topic(), link -> fail(link, partition.partition(), reason));
             case MirrorChange.Skip(PartitionId partition, TopicLink.Gap gap) ->
                 ofLink(image, partition.topic(), link -> skip(link, partition.partition(), gap));
+            case MirrorChange.OfProgress step ->
+                ofMirror(image, step.mirror(), mirror -> ChangeOverRules.decide(image, mirror, step));
         };
     }
 
@@ -142,6 +144,16 @@ public final class MirrorRules {
     private static Decision remove(ClusterImage image, Mirror mirror) {
         if (!readOnlyTopics(image, mirror).isEmpty()) {
             return stillCopies(image, mirror);
+        }
+        List<String> frozen =
+                List.copyOf(image.mirrors().progress(mirror.name()).frozen());
+        if (!frozen.isEmpty()) {
+            return Decision.refused(
+                    ErrorCode.UNSAFE_CHANGE,
+                    "a promotion of mirror " + mirror.name()
+                            + " has left read.only=true on these topics of the source: "
+                            + Amount.some(frozen) + ". Wait until the mirror has removed it, or give up on the source"
+                            + " with \"lograft mirror failover\"");
         }
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.RemoveMirrorRecord(mirror.name()));

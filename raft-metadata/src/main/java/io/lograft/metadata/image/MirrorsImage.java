@@ -2,6 +2,7 @@ package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -12,23 +13,33 @@ import org.pcollections.TreePMap;
 
 /** The mirrors of a cluster, and the links of their topics. Immutable. */
 public final class MirrorsImage {
-    static final MirrorsImage NONE = new MirrorsImage(TreePMap.empty(), TreePMap.empty());
+    static final MirrorsImage NONE = new MirrorsImage(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
     private final TreePMap<String, Mirror> mirrors;
     private final TreePMap<TopicId, TopicLink> links;
+    private final TreePMap<String, MirrorProgress> progresses;
 
-    private MirrorsImage(TreePMap<String, Mirror> mirrors, TreePMap<TopicId, TopicLink> links) {
+    private MirrorsImage(
+            TreePMap<String, Mirror> mirrors,
+            TreePMap<TopicId, TopicLink> links,
+            TreePMap<String, MirrorProgress> progresses) {
         this.mirrors = mirrors;
         this.links = links;
+        this.progresses = progresses;
     }
 
     MirrorsImage apply(MetadataRecord.MirroringRecord record) {
         return switch (record) {
             case MetadataRecord.MirrorRecord(Mirror mirror) ->
-                new MirrorsImage(mirrors.plus(mirror.name(), mirror), links);
-            case MetadataRecord.RemoveMirrorRecord(String name) -> new MirrorsImage(mirrors.minus(name), links);
-            case MetadataRecord.LinkRecord(TopicLink link) -> new MirrorsImage(mirrors, links.plus(link.topic(), link));
-            case MetadataRecord.RemoveLinkRecord(TopicId topic) -> new MirrorsImage(mirrors, links.minus(topic));
+                new MirrorsImage(mirrors.plus(mirror.name(), mirror), links, progresses);
+            case MetadataRecord.RemoveMirrorRecord(String name) ->
+                new MirrorsImage(mirrors.minus(name), links, progresses.minus(name));
+            case MetadataRecord.MirrorProgressRecord(MirrorProgress progress) ->
+                new MirrorsImage(mirrors, links, progresses.plus(progress.mirror(), progress));
+            case MetadataRecord.LinkRecord(TopicLink link) ->
+                new MirrorsImage(mirrors, links.plus(link.topic(), link), progresses);
+            case MetadataRecord.RemoveLinkRecord(TopicId topic) ->
+                new MirrorsImage(mirrors, links.minus(topic), progresses);
         };
     }
 
@@ -39,6 +50,10 @@ public final class MirrorsImage {
 
     public Optional<Mirror> named(String name) {
         return Optional.ofNullable(mirrors.get(name));
+    }
+
+    public MirrorProgress progress(String mirror) {
+        return progresses.getOrDefault(mirror, MirrorProgress.none(mirror));
     }
 
     /** Present also for a topic that is writable again. */
@@ -62,13 +77,17 @@ public final class MirrorsImage {
     List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
         mirrors.values().forEach(mirror -> records.add(new MetadataRecord.MirrorRecord(mirror)));
+        progresses.values().forEach(progress -> records.add(new MetadataRecord.MirrorProgressRecord(progress)));
         links.values().forEach(link -> records.add(new MetadataRecord.LinkRecord(link)));
         return records;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof MirrorsImage that && mirrors.equals(that.mirrors) && links.equals(that.links);
+        return other instanceof MirrorsImage that
+                && mirrors.equals(that.mirrors)
+                && links.equals(that.links)
+                && progresses.equals(that.progresses);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.RemoteExtent;
@@ -74,6 +75,11 @@ final class CodecGoldenTest {
             1_000,
             true,
             Mirror.State.PAUSED);
+    private static final MirrorProgress PROGRESS = new MirrorProgress(
+            "old",
+            Optional.of(new MirrorProgress.Attempt(
+                    7, 2, MirrorProgress.Step.FREEZING, List.of(TOPIC), new TreeSet<>(List.of("orders")))),
+            new TreeMap<>(Map.of("billing", List.of("orders"))));
     private static final PartitionId PARTITION = new PartitionId(TOPIC, 3);
     private static final DirectoryId DIRECTORY = new DirectoryId(new UUID(1, 2));
     private static final BrokerAddress ADDRESS = new BrokerAddress("broker-1", 7400, "broker-1:7401");
@@ -220,6 +226,9 @@ final class CodecGoldenTest {
     }
 
     private static String name(String kind, Object value) {
+        if (value instanceof MetadataCommand.AlterMirror(MirrorChange.OfProgress step)) {
+            return name(kind + ".AlterMirror", step);
+        }
         return kind + "." + value.getClass().getSimpleName();
     }
 
@@ -295,7 +304,13 @@ final class CodecGoldenTest {
                         new TreeMap<>(Map.of("log.retention.ms", "5")),
                         new TreeSet<>(List.of("log.segment.bytes")),
                         true),
-                new MetadataCommand.AlterMirror(new MirrorChange.Define(MIRROR)));
+                new MetadataCommand.AlterMirror(new MirrorChange.Define(MIRROR)),
+                new MetadataCommand.AlterMirror(
+                        new MirrorChange.TakeStep("old", 6, PROGRESS.attempt().orElseThrow())),
+                new MetadataCommand.AlterMirror(new MirrorChange.Complete(
+                        "old", 7, TopicLink.State.PROMOTED, new TreeMap<>(Map.of(TOPIC, List.of(5L, 9L))), true)),
+                new MetadataCommand.AlterMirror(new MirrorChange.Undone("old", 7)),
+                new MetadataCommand.AlterMirror(new MirrorChange.NameGroupsAtRisk("old", PROGRESS.groupsAtRisk())));
     }
 
     private static List<MetadataRecord> records() {
@@ -344,6 +359,7 @@ final class CodecGoldenTest {
                 new MetadataRecord.SettingsRecord(SettingsOwner.group("billing"), configs),
                 new MetadataRecord.RemoveSettingsRecord(SettingsOwner.broker(new BrokerId(1))),
                 new MetadataRecord.MirrorRecord(MIRROR),
+                new MetadataRecord.MirrorProgressRecord(PROGRESS),
                 new MetadataRecord.RemoveMirrorRecord("old"),
                 new MetadataRecord.LinkRecord(new TopicLink(
                         TOPIC,

@@ -28,6 +28,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
@@ -48,10 +49,13 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** A mirror's source, asked with Kafka's protocol. For one thread. */
 public final class KafkaSourceCluster implements SourceCluster {
     private static final int TOPICS_PER_REQUEST = 200;
+    private static final Set<ResourceType> COPIED_RESOURCES =
+            Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
 
     private final SourceConnections connections;
     private final List<Node> bootstrap;
@@ -240,12 +244,17 @@ public final class KafkaSourceCluster implements SourceCluster {
         return ask(broker, new DescribeAclsRequest.Builder(AclBindingFilter.ANY), DescribeAclsResponse.class)
                 .thenApply(response -> {
                     check(response.data().errorCode(), "the list of ACLs");
-                    Acls acls = new Acls(new ArrayList<>(), new ArrayList<>());
+                    Acls acls = new Acls(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
                     for (AclBinding binding : DescribeAclsResponse.aclBindings(response.acls())) {
                         try {
                             acls.rules().add(AclHandlers.rule(binding));
                         } catch (IllegalArgumentException unknownHere) {
                             acls.foreign().add(binding.toString());
+                            if (binding.entry().permissionType() == AclPermissionType.DENY
+                                    && COPIED_RESOURCES.contains(
+                                            binding.pattern().resourceType())) {
+                                acls.foreignDenials().add(binding.toString());
+                            }
                         }
                     }
                     return acls;

@@ -141,6 +141,9 @@ final class SourceConnections implements AutoCloseable {
                             ANSWER_MS,
                             response -> answered(call, response)),
                     nowMs);
+        } else if (client.throttleDelayMs(node, nowMs) > 0) {
+            // The time that a quota imposes is no sign of a broker that cannot be reached.
+            waiting.add(new Waiting(node, call.request(), nowMs + ANSWER_MS, call.answer()));
         } else if (client.connectionFailed(node) || nowMs > call.deadlineMs()) {
             call.answer().completeExceptionally(unreachable(node, client.authenticationException(node)));
         } else {

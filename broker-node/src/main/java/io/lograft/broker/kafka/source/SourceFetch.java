@@ -77,6 +77,9 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
                 response.error() == Errors.NONE
                         ? "the source's answer leaves the partition out"
                         : refusal(response.error()));
+        if (response.error() == Errors.NONE && response.throttleTimeMs() > 0) {
+            answers.replaceAll((partition, unavailable) -> new SourceAnswer.Throttled());
+        }
         Map<Uuid, String> names = new HashMap<>();
         reads.forEach(read -> names.put(id(read), read.partition().topic()));
         for (FetchResponseData.FetchableTopicResponse topic : response.data().responses()) {
@@ -112,7 +115,8 @@ final class SourceFetch extends AbstractRequest.Builder<FetchRequest> {
                         .map(aborted -> new SourceAnswer.Aborted(aborted.producerId(), aborted.firstOffset()))
                         .toList(),
                 partition.logStartOffset(),
-                partition.lastStableOffset() < 0 ? partition.highWatermark() : partition.lastStableOffset());
+                partition.lastStableOffset() < 0 ? partition.highWatermark() : partition.lastStableOffset(),
+                Math.max(partition.highWatermark(), partition.lastStableOffset()));
     }
 
     private static String refusal(Errors error) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.kafka.source;
 
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceCluster.GroupState.Kind;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -44,7 +45,9 @@ record SourceGroups(SourceConnections connections, Node broker) {
                             continue;
                         }
                         if (group.groupType().equalsIgnoreCase("share")) {
-                            found.put(group.groupId(), new SourceCluster.GroupState(hasMembers(group), Map.of(), true));
+                            found.put(
+                                    group.groupId(),
+                                    new SourceCluster.GroupState(hasMembers(group), Map.of(), Kind.QUEUE));
                         } else {
                             consumers.add(group);
                         }
@@ -73,7 +76,11 @@ record SourceGroups(SourceConnections connections, Node broker) {
                 .thenApply(done -> found);
     }
 
-    private static SourceCluster.GroupState state(ListedGroup listed, OffsetFetchResponseGroup answer) {
+    static SourceCluster.GroupState state(ListedGroup listed, OffsetFetchResponseGroup answer) {
+        // A user who may describe the cluster is told of all groups.
+        if (answer.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code()) {
+            return new SourceCluster.GroupState(hasMembers(listed), Map.of(), Kind.FORBIDDEN);
+        }
         // A group may be deleted after it was listed.
         if (answer.errorCode() != Errors.GROUP_ID_NOT_FOUND.code()) {
             KafkaSourceCluster.check(
@@ -88,7 +95,7 @@ record SourceGroups(SourceConnections connections, Node broker) {
                                 new SourceCluster.Position(
                                         partition.committedOffset(),
                                         Objects.requireNonNullElse(partition.metadata(), "")))));
-        return new SourceCluster.GroupState(hasMembers(listed), offsets, false);
+        return new SourceCluster.GroupState(hasMembers(listed), offsets, Kind.CONSUMERS);
     }
 
     private static boolean hasMembers(ListedGroup listed) {

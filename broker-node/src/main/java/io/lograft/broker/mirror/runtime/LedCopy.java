@@ -2,6 +2,7 @@ package io.lograft.broker.mirror.runtime;
 
 import io.lograft.broker.mirror.CopyEffect;
 import io.lograft.broker.mirror.CopyEvent;
+import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.PartitionCopy;
 import io.lograft.broker.mirror.SourceView;
@@ -19,7 +20,6 @@ import io.lograft.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Carries out the effects of one {@link PartitionCopy}. Owned by: the mirror's fetcher. */
 final class LedCopy {
     private static final Logger LOG = LoggerFactory.getLogger(LedCopy.class);
+    private static final long REPORT_RETRY_MS = 1_000;
 
     /** One leadership of one partition. */
     record Key(PartitionId id, TopicPartition name, int leaderEpoch) {}
@@ -37,6 +38,8 @@ final class LedCopy {
     private final Key key;
     private final Executor fetcher;
     private final PartitionCopy core;
+    private final List<MirrorChange> unreported = new ArrayList<>();
+    private long reportAtMs;
     private long appendingBytes;
     private boolean isRetired;
 
@@ -154,14 +157,22 @@ final class LedCopy {
                 .thenAcceptAsync(
                         reply -> {
                             if (reply.error().isRetriable() && !isRetired && isMirrored()) {
-                                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, fetcher)
-                                        .execute(() -> report(finding));
+                                unreported.add(finding);
+                                reportAtMs = context.clock().nowMs() + REPORT_RETRY_MS;
                             } else if (core.phase() == PartitionCopy.Phase.FAILED
                                     && finding instanceof MirrorChange.Fail) {
                                 on(new CopyEvent.Wanted(false));
                             }
                         },
                         fetcher);
+    }
+
+    void repeatReportsIfDue() {
+        if (!unreported.isEmpty() && context.clock().nowMs() >= reportAtMs) {
+            List<MirrorChange> findings = List.copyOf(unreported);
+            unreported.clear();
+            findings.forEach(this::report);
+        }
     }
 
     private boolean isMirrored() {
@@ -178,17 +189,20 @@ final class LedCopy {
         boolean isSettled =
                 !core.isAppending() && log.filter(OwnLog::isAllCommitted).isPresent();
         String state = switch (core.phase()) {
-            case STOPPED -> isSettled ? CopyStates.STOPPED : CopyStates.WAITING;
-            case OPENING -> CopyStates.WAITING;
-            case CHECKING, COPYING -> core.trouble().isEmpty() ? CopyStates.MIRRORING : CopyStates.WAITING;
-            case FAILED -> CopyStates.FAILED;
+            case STOPPED -> isSettled ? CopyReport.STOPPED : CopyReport.WAITING;
+            case OPENING -> CopyReport.WAITING;
+            case CHECKING, COPYING -> core.trouble().isEmpty() ? CopyReport.MIRRORING : CopyReport.WAITING;
+            case FAILED -> CopyReport.FAILED;
         };
         return CopyStates.status(key.name(), state)
                 .setEndOffset(log.map(own -> own.view().highWatermark()).orElse(-1L))
                 .setSourceEndOffset(core.lag().sourceEndOffset())
                 .setLagMs(core.lag()
                         .millis(context.clock().nowMs(), context.clock().wallMs()))
-                .setNote(core.trouble())
+                .setNote(
+                        core.trouble().isEmpty()
+                                ? core.causeOfLag(context.clock().nowMs())
+                                : core.trouble())
                 .build();
     }
 }

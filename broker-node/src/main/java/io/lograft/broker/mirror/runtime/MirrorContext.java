@@ -8,7 +8,6 @@ import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
-import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
@@ -24,9 +23,12 @@ import io.lograft.wire.RemoteError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The parts of a broker that its mirrors use. Safe for use by several threads.
@@ -39,16 +41,25 @@ public record MirrorContext(
         CommandSubmitter controller,
         PartitionRegistry partitions,
         ReadSource records,
-        GroupCoordination groups,
+        MirrorPeers peers,
         Function<BrokerId, Optional<? extends Channel>> channels,
         Function<Mirror.Source, SourceCluster> sources,
         Settings settings,
-        Clock clock) {
+        Clock clock,
+        LongSupplier random) {
 
     private static final int COMMANDS_AT_ONCE = 50;
 
-    /** What the broker's configuration says. */
-    public record Settings(TopicDefaults topics, Duration topicsInterval, Duration offsetsInterval) {}
+    /**
+     * What the broker's configuration says.
+     *
+     * @param newTopicSettings what every new topic of this cluster gets
+     */
+    public record Settings(
+            TopicDefaults topics,
+            Map<String, String> newTopicSettings,
+            Duration topicsInterval,
+            Duration offsetsInterval) {}
 
     ClusterImage image() {
         return state.image();
@@ -59,33 +70,52 @@ public record MirrorContext(
         return image().mirrors().named(name).orElseThrow(() -> MirrorException.of(MirrorRules.unknown(name)));
     }
 
-    /** Waits for the change, and throws if it is refused. */
-    void change(MirrorChange change) {
-        changeAll(List.of(change));
+    /** A loop that is not started yet, with a connection of its own to the mirror's source. */
+    MirrorLoop loop(String kind, Mirror mirror, MirrorLoop.Work work) {
+        return new MirrorLoop(kind + " " + mirror.name(), () -> sources.apply(mirror.source()), work);
     }
 
-    /** Waits for all changes, and throws the first refusal. */
-    void changeAll(List<? extends MirrorChange> changes) {
-        for (CommandReply reply : submitAll(changes.stream()
-                .<MetadataCommand>map(MetadataCommand.AlterMirror::new)
-                .toList())) {
-            if (!reply.isOk()) {
-                throw MirrorException.of(reply);
-            }
-        }
+    /** Fails with a {@link MirrorException} if the change is refused. */
+    CompletableFuture<Void> change(MirrorChange change) {
+        return changeAll(List.of(change));
     }
 
-    /** Waits for a reply to each command. */
-    List<CommandReply> submitAll(List<MetadataCommand> commands) {
+    /** Submits all changes, and fails with the first refusal. */
+    CompletableFuture<Void> changeAll(List<? extends MirrorChange> changes) {
+        return submitAll(changes.stream()
+                        .<MetadataCommand>map(MetadataCommand.AlterMirror::new)
+                        .toList())
+                .thenAccept(replies -> replies.stream()
+                        .filter(reply -> !reply.isOk())
+                        .findFirst()
+                        .ifPresent(refusal -> {
+                            throw MirrorException.of(refusal);
+                        }));
+    }
+
+    /** Has a reply to each command. */
+    CompletableFuture<List<CommandReply>> submitAll(List<MetadataCommand> commands) {
         List<CommandReply> replies = new ArrayList<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (int from = 0; from < commands.size(); from += COMMANDS_AT_ONCE) {
-            List<CompletableFuture<CommandReply>> pending =
-                    commands.subList(from, Math.min(commands.size(), from + COMMANDS_AT_ONCE)).stream()
-                            .map(controller::submit)
-                            .toList();
-            pending.forEach(reply -> replies.add(reply.join()));
+            List<MetadataCommand> part = commands.subList(from, Math.min(commands.size(), from + COMMANDS_AT_ONCE));
+            done = done.thenCompose(before -> {
+                List<CompletableFuture<CommandReply>> pending =
+                        part.stream().map(controller::submit).toList();
+                return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+                        .thenRun(() -> pending.forEach(reply -> replies.add(reply.join())));
+            });
         }
-        return replies;
+        return done.thenApply(all -> replies);
+    }
+
+    /** Waits on the thread of a request, and throws the future's {@link MirrorException}. */
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException failed) {
+            throw MirrorException.of(failed);
+        }
     }
 
     /** Makes a blocking call to a broker, which may be this one. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
 import io.lograft.access.AccessRule;
-import io.lograft.access.Resource;
+import io.lograft.broker.mirror.CopiedAcls;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.SourceCluster;
@@ -25,11 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Checks a request for a new mirror against its source, and creates it. For one request, whose thread it blocks. */
 final class MirrorCreation {
@@ -64,7 +61,7 @@ final class MirrorCreation {
             SourceView view = source.await(source.view());
             Mirror mirror = mirror(view.clusterId());
             check(mirror);
-            TopicSync topics = new TopicSync(context, mirror, source, view);
+            TopicSync topics = source.await(TopicSync.read(context, mirror, source, view));
             checkCircle(topics);
             filter.idlePatterns(view.topics().keySet())
                     .forEach(pattern -> response.addNotes(
@@ -126,8 +123,8 @@ final class MirrorCreation {
 
     private void listGroups(Mirror mirror, SourceCluster source, SourceView view, Set<String> topics) {
         try {
-            SortedMap<String, SourceCluster.GroupState> groups = new OffsetSync(context, mirror).read(source, view);
-            OffsetSync.noteOnQueues(groups).ifPresent(response::addNotes);
+            SortedMap<String, SourceCluster.GroupState> groups = source.await(OffsetSync.groups(mirror, source, view));
+            response.addAllNotes(OffsetSync.notesOn(groups));
             groups.forEach((name, group) -> {
                 if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
                     response.addGroups(name);
@@ -138,29 +135,10 @@ final class MirrorCreation {
         }
     }
 
-    /** ACLs on the cluster stay behind, because they would make the source's brokers and operators administrators here. */
-    private List<AccessRule> copied(SourceCluster.Acls acls) {
-        List<AccessRule> copied = new ArrayList<>();
-        List<String> left = new ArrayList<>(acls.foreign());
-        for (AccessRule rule : acls.rules()) {
-            if (rule.resource().type() == Resource.Type.CLUSTER) {
-                left.add(rule.toString());
-            } else {
-                copied.add(rule);
-            }
-        }
-        if (!left.isEmpty()) {
-            response.addNotes("ACLs are copied only for topics, groups and transactional ids, and not these: "
-                    + Amount.some(left));
-        }
-        SortedSet<String> users =
-                copied.stream().map(AccessRule::principal).collect(Collectors.toCollection(TreeSet::new));
-        users.removeIf(principal -> !principal.startsWith("User:") || principal.equals("User:*"));
-        if (!users.isEmpty()) {
-            response.addNotes("passwords cannot be copied. These users need a password or a certificate here: "
-                    + String.join(", ", users));
-        }
-        return copied;
+    private List<AccessRule> copied(SourceCluster.Acls source) {
+        CopiedAcls acls = CopiedAcls.of(source, context.image().access().values());
+        response.addAllNotes(acls.notes());
+        return acls.rules();
     }
 
     /** The ACLs come first, so that no topic is here without the ACLs that deny reading it. */
@@ -179,9 +157,9 @@ final class MirrorCreation {
                 throw MirrorException.of(reply);
             }
         }
-        context.change(new MirrorChange.Define(mirror));
-        context.changeAll(takeOvers);
-        return topics.apply();
+        MirrorContext.await(context.change(new MirrorChange.Define(mirror)));
+        MirrorContext.await(context.changeAll(takeOvers));
+        return MirrorContext.await(topics.apply());
     }
 
     private void checkReadOnly(String topic) {

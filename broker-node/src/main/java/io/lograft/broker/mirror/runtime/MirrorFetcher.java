@@ -23,11 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -35,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the partitions of one mirror that this broker leads, with one fetch at a time to each broker of the source.
- * Owned by: its own thread, but for the methods that say "any thread".
+ * Owned by: its own loop, but for the methods that say "any thread".
  */
-final class MirrorFetcher implements Runnable {
+final class MirrorFetcher implements MirrorLoop.Work {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
     private static final int FETCH_BYTES = 4 << 20;
     private static final int FETCH_BYTES_MIN = 16 << 10;
@@ -50,7 +47,7 @@ final class MirrorFetcher implements Runnable {
     /** A fetch that leaves a partition out waits less, because that partition's next fetch comes after it. */
     private static final int SHORT_WAIT_MS = 20;
 
-    private static final long TURN_MS = 100;
+    private static final long TURN_MS = MirrorLoop.TURN_MS;
     private static final long VIEW_RETRY_MS = 500;
     private static final long FILE_RETRY_MS = 5_000;
     private static final long RECONNECT_MS = 60_000;
@@ -58,8 +55,7 @@ final class MirrorFetcher implements Runnable {
     private final MirrorContext context;
     private final Mirror mirror;
     private final Throttle throttle;
-    private final Queue<Runnable> mailbox = new ConcurrentLinkedQueue<>();
-    private final Semaphore mail = new Semaphore(0);
+    private final MirrorLoop loop;
     private final Set<Integer> busyBrokers = new HashSet<>();
     private final Random turns = new Random(0);
     private Map<LedCopy.Key, LedCopy> copies = new LinkedHashMap<>();
@@ -69,9 +65,6 @@ final class MirrorFetcher implements Runnable {
 
     private ClusterImage image = ClusterImage.empty();
 
-    /** Null while there is no connection. */
-    private volatile SourceCluster source;
-
     private boolean isViewAwaited;
     private boolean isViewStale = true;
     private long viewAtMs;
@@ -80,11 +73,11 @@ final class MirrorFetcher implements Runnable {
     private long reportAtMs;
     private String trouble = "";
     private volatile ReportCopiesResponse report = ReportCopiesResponse.getDefaultInstance();
-    private volatile boolean isClosed;
 
     MirrorFetcher(MirrorContext context, Mirror mirror) {
         this.context = context;
         this.mirror = mirror;
+        this.loop = context.loop("mirror", mirror, this);
         long rate = mirror.throttleBytesPerSecond();
         throttle = new Throttle(rate > 0 ? rate : Double.MAX_VALUE);
         viewAtMs = nowMs();
@@ -97,40 +90,12 @@ final class MirrorFetcher implements Runnable {
         return report;
     }
 
-    /** Any thread. */
-    void close() {
-        isClosed = true;
-        post(() -> {});
-    }
-
-    private void post(Runnable task) {
-        mailbox.add(task);
-        mail.release();
-        SourceCluster connected = source;
-        if (connected != null) {
-            connected.wakeUp();
-        }
+    MirrorLoop loop() {
+        return loop;
     }
 
     @Override
-    public void run() {
-        try {
-            while (!isClosed) {
-                turn();
-            }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        } finally {
-            copies.values().forEach(LedCopy::retire);
-            disconnect();
-        }
-    }
-
-    private void turn() throws InterruptedException {
-        mail.drainPermits();
-        for (Runnable task = mailbox.poll(); task != null; task = mailbox.poll()) {
-            task.run();
-        }
+    public long turn() {
         followImage();
         if (wanted.isEmpty()) {
             disconnect();
@@ -139,13 +104,14 @@ final class MirrorFetcher implements Runnable {
             wanted.forEach(copy -> copy.openIfDue(mirror));
             fetch();
         }
+        copies.values().forEach(LedCopy::repeatReportsIfDue);
         publish();
-        long waitMs = heldUntilMs > nowMs() ? Math.min(TURN_MS, heldUntilMs - nowMs()) : TURN_MS;
-        if (source == null) {
-            var unused = mail.tryAcquire(waitMs, TimeUnit.MILLISECONDS);
-        } else {
-            source.poll(mailbox.isEmpty() ? Math.max(0, waitMs) : 0);
-        }
+        return heldUntilMs > nowMs() ? Math.min(TURN_MS, heldUntilMs - nowMs()) : TURN_MS;
+    }
+
+    @Override
+    public void end() {
+        copies.values().forEach(LedCopy::retire);
     }
 
     private void followImage() {
@@ -166,8 +132,7 @@ final class MirrorFetcher implements Runnable {
         for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
             for (LedCopy.Key key :
                     link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
-                LedCopy copy =
-                        Objects.requireNonNullElseGet(former.remove(key), () -> new LedCopy(context, key, this::post));
+                LedCopy copy = Objects.requireNonNullElseGet(former.remove(key), () -> new LedCopy(context, key, loop));
                 copies.put(key, copy);
                 boolean hasFailed =
                         link.findings().failures().containsKey(key.id().partition());
@@ -199,12 +164,12 @@ final class MirrorFetcher implements Runnable {
             return;
         }
         // The file is read again, in case it has a new password or certificate.
-        if (source != null && !trouble.isEmpty() && nowMs() - connectedAtMs > RECONNECT_MS) {
+        if (loop.isConnected() && !trouble.isEmpty() && nowMs() - connectedAtMs > RECONNECT_MS) {
             disconnect();
         }
         try {
-            if (source == null) {
-                source = context.sources().apply(mirror.source());
+            if (!loop.isConnected()) {
+                var unused = loop.source();
                 connectedAtMs = nowMs();
             }
         } catch (MirrorException unusable) {
@@ -217,8 +182,9 @@ final class MirrorFetcher implements Runnable {
         List<LedCopy> asked = wanted;
         Set<String> topics =
                 asked.stream().map(copy -> copy.key().name().topic()).collect(Collectors.toSet());
-        var unused = source.view(topics)
-                .whenComplete((view, failure) -> mailbox.add(() -> {
+        var unused = loop.source()
+                .view(topics)
+                .whenComplete((view, failure) -> loop.later(() -> {
                     isViewAwaited = false;
                     viewAtMs = nowMs() + VIEW_RETRY_MS;
                     if (failure == null) {
@@ -261,7 +227,7 @@ final class MirrorFetcher implements Runnable {
     }
 
     private void fetch() {
-        if (source == null
+        if (!loop.isConnected()
                 || nowMs() < heldUntilMs
                 || wanted.stream().mapToLong(LedCopy::appendingBytes).sum() > APPENDING_BYTES_MAX) {
             return;
@@ -300,8 +266,9 @@ final class MirrorFetcher implements Runnable {
         long rate = mirror.throttleBytesPerSecond();
         int bytesMax = rate > 0 ? Math.clamp(rate / 4, FETCH_BYTES_MIN, FETCH_BYTES) : FETCH_BYTES;
         busyBrokers.add(broker);
-        var unused = source.fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)
-                .thenAccept(answers -> mailbox.add(() -> {
+        var unused = loop.source()
+                .fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)
+                .thenAccept(answers -> loop.later(() -> {
                     busyBrokers.remove(broker);
                     asking.forEach(copy -> answered(copy, answers.get(copy.key().name())));
                 }));
@@ -316,7 +283,7 @@ final class MirrorFetcher implements Runnable {
             }
             return;
         }
-        isViewStale = true;
+        isViewStale |= !(answer instanceof SourceAnswer.Throttled);
         if (answer instanceof SourceAnswer.Unavailable(String reason)) {
             // Another cluster may answer at this address next, so nothing is read before a new view.
             copy.unroute(reason);
@@ -335,12 +302,8 @@ final class MirrorFetcher implements Runnable {
     }
 
     private void disconnect() {
-        SourceCluster connected = source;
-        source = null;
-        if (connected != null) {
-            connected.close();
-            isViewStale = true;
-        }
+        isViewStale |= loop.isConnected();
+        loop.disconnect();
     }
 
     private long nowMs() {

@@ -7,8 +7,9 @@ import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
-import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.command.MirrorProgress;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterMirrorRequest;
 import io.lograft.proto.v1.CopyStatus;
@@ -19,6 +20,7 @@ import io.lograft.proto.v1.EndMirrorResponse;
 import io.lograft.proto.v1.MirrorOptions;
 import io.lograft.proto.v1.MirrorStatus;
 import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.proto.v1.UpkeepStatus;
 import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,7 +40,8 @@ import java.util.stream.Collectors;
  */
 public final class MirrorRuntime implements AutoCloseable {
     private final MirrorContext context;
-    private final Consumer<Throwable> fatal;
+    private final Consumer<MirrorLoop> starter;
+    private final ChangeOverRuns changeOvers;
 
     /** By the mirror in its running state, so that a mirror that was deleted and created again gets new threads. */
     private final Map<Mirror, MirrorFetcher> fetchers = new ConcurrentHashMap<>();
@@ -45,9 +49,26 @@ public final class MirrorRuntime implements AutoCloseable {
     private final Map<Mirror, MirrorUpkeep> upkeeps = new ConcurrentHashMap<>();
     private boolean isClosed;
 
-    public MirrorRuntime(MirrorContext context, Consumer<Throwable> fatal) {
+    private MirrorRuntime(MirrorContext context, Function<MirrorRuntime, Consumer<MirrorLoop>> starter) {
         this.context = context;
-        this.fatal = fatal;
+        this.starter = starter.apply(this);
+        this.changeOvers = new ChangeOverRuns(context, this.starter);
+    }
+
+    /** Each loop gets a thread of its own. */
+    public static MirrorRuntime onThreads(MirrorContext context, Consumer<Throwable> fatal) {
+        return new MirrorRuntime(
+                context,
+                runtime -> loop -> Thread.ofPlatform()
+                        .name(loop.name())
+                        .daemon()
+                        .uncaughtExceptionHandler((thread, failure) -> runtime.failed(failure, fatal))
+                        .start(loop));
+    }
+
+    /** For virtual time: {@code starter} calls {@link MirrorLoop#turn} of each loop until it ends. */
+    public static MirrorRuntime withoutThreads(MirrorContext context, Consumer<MirrorLoop> starter) {
+        return new MirrorRuntime(context, runtime -> starter);
     }
 
     /** To be called for each new image. */
@@ -55,11 +76,7 @@ public final class MirrorRuntime implements AutoCloseable {
         if (isClosed || (image.mirrors().all().isEmpty() && fetchers.isEmpty())) {
             return;
         }
-        boolean isKeeper = image.replicaBrokers().stream()
-                .filter(BrokerImage::isLive)
-                .findFirst()
-                .filter(broker -> broker.id().equals(context.state().self()))
-                .isPresent();
+        boolean isKeeper = image.isFirstLive(context.state().self());
         Set<Mirror> open = image.mirrors().all().stream()
                 .filter(mirror -> mirror.state() != Mirror.State.ENDED)
                 .map(mirror -> mirror.in(Mirror.State.RUNNING))
@@ -67,37 +84,29 @@ public final class MirrorRuntime implements AutoCloseable {
         Set<Mirror> keptUp = open.stream()
                 .filter(mirror -> isKeeper && image.mirrors().all().contains(mirror))
                 .collect(Collectors.toSet());
-        retain(fetchers, open, MirrorFetcher::close);
-        retain(upkeeps, keptUp, MirrorUpkeep::close);
-        open.forEach(mirror -> fetchers.computeIfAbsent(
-                mirror, first -> started("mirror " + mirror.name(), new MirrorFetcher(context, mirror))));
-        keptUp.forEach(mirror -> upkeeps.computeIfAbsent(
-                mirror,
-                first -> started(
-                        "mirror-upkeep " + mirror.name(),
-                        new MirrorUpkeep(
-                                context,
-                                mirror,
-                                () -> MirrorSurvey.of(context, mirror.name()).partitions()))));
+        retain(fetchers, open, MirrorFetcher::loop);
+        retain(upkeeps, keptUp, MirrorUpkeep::loop);
+        for (Mirror mirror : open) {
+            if (!fetchers.containsKey(mirror)) {
+                fetchers.put(mirror, new MirrorFetcher(context, mirror));
+                starter.accept(fetchers.get(mirror).loop());
+            }
+            if (keptUp.contains(mirror) && !upkeeps.containsKey(mirror)) {
+                upkeeps.put(mirror, new MirrorUpkeep(context, mirror));
+                starter.accept(upkeeps.get(mirror).loop());
+            }
+        }
+        changeOvers.undoAbandoned();
     }
 
-    private static <T> void retain(Map<Mirror, T> running, Set<Mirror> wanted, Consumer<T> close) {
+    private static <T> void retain(Map<Mirror, T> running, Set<Mirror> wanted, Function<T, MirrorLoop> loop) {
         List.copyOf(running.keySet()).stream()
                 .filter(mirror -> !wanted.contains(mirror))
-                .forEach(mirror -> close.accept(running.remove(mirror)));
-    }
-
-    private <T extends Runnable> T started(String name, T work) {
-        Thread.ofPlatform()
-                .name(name)
-                .daemon()
-                .uncaughtExceptionHandler((thread, failure) -> failed(failure))
-                .start(work);
-        return work;
+                .forEach(mirror -> loop.apply(running.remove(mirror)).close());
     }
 
     /** A thread that is still at work while the broker stops finds the broker's other parts closed. */
-    private void failed(Throwable failure) {
+    private void failed(Throwable failure, Consumer<Throwable> fatal) {
         synchronized (this) {
             if (isClosed) {
                 return;
@@ -118,7 +127,14 @@ public final class MirrorRuntime implements AutoCloseable {
     }
 
     private MirrorStatus status(Mirror mirror) {
-        MirrorSurvey survey = MirrorSurvey.of(context, mirror.name());
+        MirrorSurvey survey = MirrorContext.await(MirrorSurvey.of(context, mirror.name()));
+        UpkeepStatus.Builder upkeep = UpkeepStatus.newBuilder();
+        context.image()
+                .mirrors()
+                .progress(mirror.name())
+                .attempt()
+                .map(MirrorRuntime::note)
+                .ifPresent(upkeep::addNotes);
         return MirrorStatus.newBuilder()
                 .setName(mirror.name())
                 .setOptions(MirrorOptions.newBuilder()
@@ -131,24 +147,41 @@ public final class MirrorRuntime implements AutoCloseable {
                         .setKeep(mirror.keepsRecords()))
                 .setState(mirror.state().name().toLowerCase(Locale.ROOT))
                 .addAllPartitions(survey.partitions())
-                .setUpkeep(survey.upkeep())
+                .setUpkeep(upkeep.mergeFrom(survey.upkeep()))
                 .build();
+    }
+
+    private static String note(MirrorProgress.Attempt attempt) {
+        String activity = attempt.step() == MirrorProgress.Step.UNDOING
+                ? "an unfinished promotion or failover is being undone by broker "
+                : "a promotion or failover is in progress at broker ";
+        return activity
+                + attempt.broker()
+                + (attempt.frozen().isEmpty()
+                        ? ""
+                        : ". These topics may have read.only=true at the source: "
+                                + Amount.some(List.copyOf(attempt.frozen())));
     }
 
     public void alter(AlterMirrorRequest request) {
         String name = context.mirror(request.getName()).name();
-        context.change(
+        MirrorContext.await(context.change(
                 switch (request.getAction()) {
                     case MIRROR_ACTION_PAUSE -> new MirrorChange.Switch(name, Mirror.State.PAUSED);
                     case MIRROR_ACTION_RESUME -> new MirrorChange.Switch(name, Mirror.State.RUNNING);
                     case MIRROR_ACTION_DELETE -> new MirrorChange.Remove(name);
                     case MIRROR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
                         throw new MirrorException(ErrorCode.INVALID_REQUEST, "the request names no known action");
-                });
+                }));
     }
 
-    public EndMirrorResponse end(EndMirrorRequest request) throws InterruptedException {
-        return new ChangeOver(context, request).run();
+    public EndMirrorResponse end(EndMirrorRequest request) {
+        return MirrorContext.await(changeOver(request));
+    }
+
+    /** As {@link #end}, but does not block. */
+    public CompletableFuture<EndMirrorResponse> changeOver(EndMirrorRequest request) {
+        return changeOvers.serve(request);
     }
 
     public VerifyMirrorResponse verify(VerifyMirrorRequest request) {
@@ -196,7 +229,8 @@ public final class MirrorRuntime implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        retain(fetchers, Set.of(), MirrorFetcher::close);
-        retain(upkeeps, Set.of(), MirrorUpkeep::close);
+        changeOvers.close();
+        retain(fetchers, Set.of(), MirrorFetcher::loop);
+        retain(upkeeps, Set.of(), MirrorUpkeep::loop);
     }
 }

@@ -1,15 +1,14 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CopyStatus;
-import io.lograft.proto.v1.MirrorServiceGrpc;
-import io.lograft.proto.v1.ReportCopiesRequest;
 import io.lograft.proto.v1.ReportCopiesResponse;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
@@ -18,8 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,32 +29,34 @@ import java.util.stream.Collectors;
  * @param isCurrent true if every live broker has answered, from metadata at least as new as this broker's
  */
 record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean isCurrent) {
-    private static final long ANSWER_MS = 2_000;
 
-    /** Asks the live brokers, and blocks for that. */
-    static MirrorSurvey of(MirrorContext context, String mirror) {
+    /** Asks the live brokers. The future never fails, and completes on any thread. */
+    static CompletableFuture<MirrorSurvey> of(MirrorContext context, String mirror) {
         ClusterImage image = context.image();
-        ReportCopiesRequest request =
-                ReportCopiesRequest.newBuilder().setName(mirror).build();
+        Map<BrokerId, CompletableFuture<ReportCopiesResponse>> reports = new TreeMap<>();
+        image.replicaBrokers().stream()
+                .filter(broker -> !broker.fenced())
+                .forEach(broker -> reports.put(broker.id(), context.peers().report(broker.id(), mirror)));
+        return CompletableFuture.allOf(reports.values().toArray(CompletableFuture[]::new))
+                .handle((all, someFailure) -> of(image, mirror, reports));
+    }
+
+    private static MirrorSurvey of(
+            ClusterImage image, String mirror, Map<BrokerId, CompletableFuture<ReportCopiesResponse>> reports) {
         Map<Integer, Map<TopicPartition, CopyStatus>> byBroker = new HashMap<>();
         UpkeepStatus.Builder upkeep = UpkeepStatus.newBuilder();
         boolean isCurrent = true;
-        for (BrokerImage broker :
-                image.replicaBrokers().stream().filter(each -> !each.fenced()).toList()) {
+        for (Map.Entry<BrokerId, CompletableFuture<ReportCopiesResponse>> broker : reports.entrySet()) {
             try {
-                ReportCopiesResponse report = context.call(
-                        broker.id(),
-                        channel -> MirrorServiceGrpc.newBlockingStub(channel)
-                                .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
-                                .reportCopies(request));
+                ReportCopiesResponse report = MirrorContext.await(broker.getValue());
                 byBroker.put(
-                        broker.id().value(),
+                        broker.getKey().value(),
                         report.getPartitionsList().stream()
                                 .collect(Collectors.toMap(CopyStates::partition, Function.identity())));
                 upkeep.mergeFrom(report.getUpkeep());
                 isCurrent &= report.getMetadataIndex() >= image.index();
             } catch (MirrorException silent) {
-                upkeep.addNotes("broker " + broker.id() + " does not answer: " + silent.getMessage());
+                upkeep.addNotes("broker " + broker.getKey() + " does not answer: " + silent.getMessage());
                 isCurrent = false;
             }
         }
@@ -80,7 +81,7 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
         CopyStatus.Builder status = link.isReadOnly()
                 ? reported.map(CopyStatus::toBuilder)
                         .orElseGet(() ->
-                                CopyStates.status(name, CopyStates.UNKNOWN).setNote("no leader has reported on it"))
+                                CopyStates.status(name, CopyReport.UNKNOWN).setNote("no leader has reported on it"))
                 : CopyStates.status(name, link.state().word())
                         .setEndOffset(link.endOffsets().get(name.partition()));
         String failure = link.findings().failures().get(name.partition());
@@ -88,16 +89,21 @@ record MirrorSurvey(List<CopyStatus> partitions, UpkeepStatus upkeep, boolean is
         if (failure != null) {
             // A failover waits for the word "stopped", also from a partition that has failed.
             status.setNote(failure)
-                    .setState(link.state() == TopicLink.State.MIRRORING ? CopyStates.FAILED : status.getState());
+                    .setState(link.state() == TopicLink.State.MIRRORING ? CopyReport.FAILED : status.getState());
         } else if (gap != null && status.getNote().isEmpty()) {
             status.setNote(gap.toString());
         }
         return status.build();
     }
 
-    List<CopyStatus> ofTopics(Set<String> topics) {
+    List<CopyReport> copies() {
         return partitions.stream()
-                .filter(partition -> topics.contains(partition.getTopic()))
+                .map(copy -> new CopyReport(
+                        CopyStates.partition(copy),
+                        copy.getState(),
+                        copy.getEndOffset(),
+                        copy.getLagMs(),
+                        copy.getNote()))
                 .toList();
     }
 }

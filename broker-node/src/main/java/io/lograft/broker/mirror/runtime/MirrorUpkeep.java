@@ -1,43 +1,70 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.mirror.CopyReport;
+import io.lograft.broker.mirror.GroupsAtRisk;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
-import io.lograft.proto.v1.CopyStatus;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
 import io.lograft.proto.v1.UpkeepStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Copies a mirror's topics and its groups' offsets at intervals, on one broker of the cluster. Owned by: its own thread,
+ * Copies a mirror's topics and its groups' offsets at intervals, on one broker of the cluster. Owned by: its own loop,
  * but for the methods that say "any thread".
  */
-final class MirrorUpkeep implements Runnable {
+final class MirrorUpkeep implements MirrorLoop.Work {
     private static final int NOTES_MAX = 100;
 
-    private record Offsets(OptionalLong copiedAtMs, int groupCount, List<String> notes) {}
+    /** A copy that keeps up has reached a reading of the offsets after this time. */
+    private static final long COMMIT_DELAY_MS = 400;
+
+    /** Offsets that wait are looked at again this often. */
+    private static final long COMMIT_RETRY_MS = 1_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private record Offsets(OptionalLong readAtMs, int groupCount, List<String> notes) {}
 
     private final MirrorContext context;
     private final Mirror mirror;
-    private final Supplier<List<CopyStatus>> partitions;
+    private final MirrorLoop loop;
     private final OffsetSync offsetSync;
-    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile List<String> topicNotes = List.of();
+    private volatile List<String> readNotes = List.of();
     private volatile Offsets offsets = new Offsets(OptionalLong.empty(), 0, List.of());
 
-    /** Null while there is no connection. */
-    private SourceCluster source;
+    /** The selected topics that the mirror is not going to create. No offset waits for them. */
+    private Set<String> leftOut = Set.of();
 
-    MirrorUpkeep(MirrorContext context, Mirror mirror, Supplier<List<CopyStatus>> partitions) {
+    private boolean isBusy;
+    private long topicsAtMs;
+    private long readAtMs;
+    private long commitAtMs = NEVER;
+
+    MirrorUpkeep(MirrorContext context, Mirror mirror) {
         this.context = context;
         this.mirror = mirror;
-        this.partitions = partitions;
-        this.offsetSync = new OffsetSync(context, mirror);
+        this.loop = context.loop("mirror-upkeep", mirror, this);
+        this.offsetSync = new OffsetSync(context, mirror, loop);
+        this.topicsAtMs = nowMs();
+        this.readAtMs = topicsAtMs;
+    }
+
+    MirrorLoop loop() {
+        return loop;
     }
 
     /** Any thread. */
@@ -45,78 +72,145 @@ final class MirrorUpkeep implements Runnable {
         Offsets last = offsets;
         UpkeepStatus.Builder status = UpkeepStatus.newBuilder()
                 .setGroupCount(last.groupCount())
-                .addAllNotes(Stream.concat(last.notes().stream(), topicNotes.stream())
+                .addAllNotes(Stream.of(readNotes, last.notes(), topicNotes)
+                        .flatMap(List::stream)
                         .limit(NOTES_MAX)
                         .toList());
-        last.copiedAtMs()
-                .ifPresent(atMs -> status.setOffsetsAgeMs(context.clock().nowMs() - atMs));
+        last.readAtMs().ifPresent(atMs -> status.setOffsetsAgeMs(nowMs() - atMs));
         return status.build();
     }
 
-    /** Any thread. */
-    void close() {
-        closed.countDown();
-    }
-
     @Override
-    public void run() {
-        Clock clock = context.clock();
-        long topicsAtMs = clock.nowMs();
-        long offsetsAtMs = topicsAtMs;
-        try {
-            while (!closed.await(Math.min(topicsAtMs, offsetsAtMs) - clock.nowMs(), TimeUnit.MILLISECONDS)) {
-                if (clock.nowMs() >= topicsAtMs) {
-                    copyTopics();
-                    topicsAtMs =
-                            clock.nowMs() + context.settings().topicsInterval().toMillis();
-                }
-                if (clock.nowMs() >= offsetsAtMs) {
-                    copyOffsets();
-                    offsetsAtMs =
-                            clock.nowMs() + context.settings().offsetsInterval().toMillis();
-                }
+    public long turn() {
+        // The one that is overdue the longest comes first, so that a slow source holds none of them up for ever.
+        long dueMs = Math.min(commitAtMs, Math.min(topicsAtMs, readAtMs));
+        if (!isBusy && nowMs() >= dueMs) {
+            if (dueMs == topicsAtMs) {
+                copyTopics();
+            } else if (dueMs == commitAtMs) {
+                commitOffsets();
+            } else {
+                readOffsets();
             }
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        } finally {
-            disconnect();
         }
+        return MirrorLoop.TURN_MS;
     }
 
     private void copyTopics() {
-        try {
-            TopicSync sync = new TopicSync(context, mirror, source(), source().await(source().view()));
-            topicNotes = sync.notes(sync.apply());
-        } catch (MirrorException failed) {
-            topicNotes = List.of("new topics and settings are not copied now: " + failed.getMessage());
-            disconnect();
-        }
+        start(
+                () -> {
+                    SourceCluster source = loop.source();
+                    return source.view()
+                            .thenCompose(view -> TopicSync.read(context, mirror, source, view))
+                            .thenCompose(sync -> sync.apply()
+                                    .thenAcceptAsync(
+                                            refusals -> {
+                                                topicNotes = sync.notes(refusals);
+                                                leftOut = sync.leftOut();
+                                            },
+                                            loop));
+                },
+                trouble -> topicNotes = List.of("new topics and settings are not copied now: " + trouble),
+                () -> topicsAtMs = nowMs() + context.settings().topicsInterval().toMillis());
     }
 
-    private void copyOffsets() {
-        long startMs = context.clock().nowMs();
-        try {
-            OffsetSync.Outcome outcome = offsetSync.copy(source(), partitions.get());
-            offsets = new Offsets(OptionalLong.of(startMs), outcome.groups().size(), outcome.notes());
-        } catch (MirrorException failed) {
-            List<String> notes = List.of("the groups' offsets are not copied now: " + failed.getMessage());
-            offsets = new Offsets(offsets.copiedAtMs(), offsets.groupCount(), notes);
-            disconnect();
-        }
+    private void readOffsets() {
+        start(
+                () -> offsetSync.read(this::isOrWillBeMirrored).thenRun(() -> {
+                    readNotes = List.of();
+                    commitAtMs = Math.min(commitAtMs, nowMs() + COMMIT_DELAY_MS);
+                }),
+                trouble -> readNotes = List.of("the groups' offsets are not copied now: " + trouble),
+                () -> readAtMs = nowMs() + context.settings().offsetsInterval().toMillis());
     }
 
-    private SourceCluster source() {
-        if (source == null) {
-            source = context.sources().apply(mirror.source());
-        }
-        return source;
+    private boolean isOrWillBeMirrored(String name) {
+        ClusterImage image = context.image();
+        return image.topic(name)
+                .map(topic -> image.mirrors()
+                        .readOnlyLink(topic.id())
+                        .filter(link -> link.mirror().equals(mirror.name()))
+                        .isPresent())
+                .orElse(!leftOut.contains(name));
     }
 
-    /** The next connection reads the file again, which may have a new password. */
-    private void disconnect() {
-        if (source != null) {
-            source.close();
-            source = null;
+    private void commitOffsets() {
+        start(
+                () -> MirrorSurvey.of(context, mirror.name())
+                        .thenComposeAsync(survey -> commitOffsets(survey.copies()), loop),
+                trouble -> {
+                    List<String> notes = List.of("the groups' offsets are not copied now: " + trouble);
+                    offsets = new Offsets(offsets.readAtMs(), offsets.groupCount(), notes);
+                    commitAtMs = nowMs() + COMMIT_RETRY_MS;
+                },
+                () -> {});
+    }
+
+    private CompletableFuture<Void> commitOffsets(List<CopyReport> copies) {
+        return offsetSync
+                .commitReached(copies)
+                .thenCompose(outcome -> offsetSync.groupsAtRisk(copies).thenCompose(atRisk -> {
+                    commitAtMs = outcome.behind().isEmpty() ? NEVER : nowMs() + COMMIT_RETRY_MS;
+                    if (outcome.readAtMs().isEmpty()) {
+                        // Only offsets that have passed the barrier prove that a group is safe again.
+                        context.image()
+                                .mirrors()
+                                .progress(mirror.name())
+                                .groupsAtRisk()
+                                .forEach(atRisk::add);
+                    }
+                    publish(outcome, atRisk);
+                    return store(atRisk.byGroup());
+                }));
+    }
+
+    private void publish(OffsetSync.Outcome outcome, GroupsAtRisk atRisk) {
+        Offsets last = outcome.readAtMs().isPresent()
+                ? new Offsets(outcome.readAtMs(), outcome.groupCount(), List.of())
+                : offsets;
+        List<String> notes = new ArrayList<>(outcome.notes());
+        boolean isLate = last.readAtMs().isEmpty()
+                || nowMs() - last.readAtMs().getAsLong()
+                        > 2 * context.settings().offsetsInterval().toMillis();
+        if (isLate && !outcome.behind().isEmpty()) {
+            notes.add("the groups' newer offsets wait until the records before them are copied in "
+                    + Amount.some(outcome.behind()));
         }
+        List<String> groups =
+                atRisk.byGroup().keySet().stream().map(TopicRules::abbreviate).toList();
+        if (!groups.isEmpty()) {
+            notes.add("these groups have no offsets here that agree with the copied records, and must be reset after a"
+                    + " failover: " + Amount.some(groups));
+        }
+        offsets = new Offsets(last.readAtMs(), last.groupCount(), notes);
+    }
+
+    private CompletableFuture<Void> store(SortedMap<String, List<String>> atRisk) {
+        ClusterImage image = context.image();
+        return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                        || image.mirrors()
+                                .progress(mirror.name())
+                                .groupsAtRisk()
+                                .equals(atRisk)
+                ? CompletableFuture.completedFuture(null)
+                : context.change(new MirrorChange.NameGroupsAtRisk(mirror.name(), atRisk));
+    }
+
+    private void start(Supplier<CompletableFuture<Void>> work, Consumer<String> onTrouble, Runnable atEnd) {
+        isBusy = true;
+        var unused = CompletableFuture.completedFuture(null)
+                .thenCompose(now -> work.get())
+                .whenComplete((done, failure) -> loop.execute(() -> {
+                    isBusy = false;
+                    if (failure != null) {
+                        onTrouble.accept(MirrorException.of(failure).getMessage());
+                        loop.disconnect();
+                    }
+                    atEnd.run();
+                }));
+    }
+
+    private long nowMs() {
+        return context.clock().nowMs();
     }
 }

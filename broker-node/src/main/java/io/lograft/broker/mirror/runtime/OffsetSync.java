@@ -1,201 +1,262 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.grpc.Channel;
-import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.mirror.CopyReport;
 import io.lograft.broker.mirror.GroupOffsetPolicy;
+import io.lograft.broker.mirror.GroupsAtRisk;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.NameFilter;
+import io.lograft.broker.mirror.OffsetBarrier;
+import io.lograft.broker.mirror.OffsetBarrier.Reading;
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceCluster.GroupState;
+import io.lograft.broker.mirror.SourceCluster.Position;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
-import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
-import io.lograft.proto.v1.CommitOffsetsRequest;
-import io.lograft.proto.v1.CommittedOffset;
-import io.lograft.proto.v1.CopyStatus;
-import io.lograft.proto.v1.FetchOffsetsRequest;
-import io.lograft.proto.v1.GroupServiceGrpc;
-import io.lograft.wire.ErrorCodes;
-import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
-/** Copies the committed offsets of a source's groups to their coordinators here. For one thread. */
+/**
+ * Copies the committed offsets of a source's groups to their coordinators here, once the {@link OffsetBarrier} lets them
+ * pass. Owned by: its loop, on which its futures complete. They fail if a later try may copy more.
+ */
 final class OffsetSync {
-    private static final long CALL_MS = 10_000;
 
     /**
-     * The outcome of one copy. Each list has the names of groups.
+     * The outcome of one copy.
      *
-     * @param groups those that have offsets for mirrored partitions
+     * @param readAtMs when the offsets that were copied were read; empty if all readings wait
+     * @param groupCount the groups that have offsets for mirrored partitions
      * @param activeAtSource those of them that have members at the source
-     * @param activeHere those that were left alone, because they have members here
-     * @param refusals sentences about offsets and queues that are not copied
+     * @param behind the partitions that the newest reading waits for
+     * @param notes sentences about offsets and queues that are not copied
      */
-    record Outcome(List<String> groups, List<String> activeAtSource, List<String> activeHere, List<String> refusals) {
-
-        List<String> notes() {
-            List<String> notes = new ArrayList<>(refusals);
-            if (!activeHere.isEmpty()) {
-                notes.add("offsets are not copied for groups that have members here: " + Amount.some(activeHere));
-            }
-            return notes;
-        }
-    }
+    record Outcome(
+            OptionalLong readAtMs,
+            int groupCount,
+            List<String> activeAtSource,
+            List<TopicPartition> behind,
+            List<String> notes) {}
 
     private final MirrorContext context;
     private final Mirror mirror;
-    private final NameFilter filter;
+    private final MirrorLoop loop;
     private final GroupOffsetPolicy policy = new GroupOffsetPolicy();
+    private final OffsetBarrier barrier = new OffsetBarrier();
+    private List<String> notesOnSource = List.of();
 
-    OffsetSync(MirrorContext context, Mirror mirror) {
+    OffsetSync(MirrorContext context, Mirror mirror, MirrorLoop loop) {
         this.context = context;
         this.mirror = mirror;
-        this.filter = new NameFilter(mirror.selection());
+        this.loop = loop;
     }
 
     /** The selected groups of all the source's brokers. */
-    SortedMap<String, SourceCluster.GroupState> read(SourceCluster source, SourceView view) {
-        SortedMap<String, SourceCluster.GroupState> groups = new TreeMap<>();
-        view.brokers().forEach(broker -> groups.putAll(source.await(source.groups(broker, filter::takesGroup))));
-        return groups;
+    static CompletableFuture<SortedMap<String, GroupState>> groups(
+            Mirror mirror, SourceCluster source, SourceView view) {
+        NameFilter filter = new NameFilter(mirror.selection());
+        SortedMap<String, GroupState> groups = new TreeMap<>();
+        return CompletableFuture.allOf(view.brokers().stream()
+                        .map(broker ->
+                                source.groups(broker, filter::takesGroup).thenAccept(found -> groups.putAll(found)))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> groups);
     }
 
-    /** A worker that comes here after a promotion would otherwise create its queue again, and repeat all its work. */
-    static Optional<String> noteOnQueues(SortedMap<String, SourceCluster.GroupState> groups) {
-        List<String> queues = groups.keySet().stream()
-                .filter(name -> groups.get(name).isQueue())
+    /** Sentences about the groups that cannot be copied. */
+    static List<String> notesOn(SortedMap<String, GroupState> groups) {
+        List<String> notes = new ArrayList<>();
+        // A worker that comes here after a promotion would otherwise create its queue again, and repeat all its work.
+        names(groups, GroupState.Kind.QUEUE)
+                .ifPresent(queues -> notes.add("the source's queues (share groups) are not copied: " + queues
+                        + ". Before their workers move here, run queue create and queue reset"));
+        names(groups, GroupState.Kind.FORBIDDEN)
+                .ifPresent(forbidden -> notes.add(
+                        "offsets are not copied for groups that the mirror's user may not describe at the source: "
+                                + forbidden));
+        return notes;
+    }
+
+    private static Optional<String> names(SortedMap<String, GroupState> groups, GroupState.Kind kind) {
+        List<String> names = groups.keySet().stream()
+                .filter(name -> groups.get(name).kind() == kind)
                 .map(TopicRules::abbreviate)
                 .toList();
-        return queues.isEmpty()
-                ? Optional.empty()
-                : Optional.of("the source's queues (share groups) are not copied: " + Amount.some(queues)
-                        + ". Before their workers move here, run queue create and queue reset");
+        return names.isEmpty() ? Optional.empty() : Optional.of(Amount.some(names));
     }
 
-    /** Copies the offsets for these partitions. Throws {@link MirrorException} if a later try may copy more. */
-    Outcome copy(SourceCluster source, List<CopyStatus> partitions) {
-        SourceView view = source.await(
-                source.view(partitions.stream().map(CopyStatus::getTopic).collect(Collectors.toSet())));
+    /** Reads the groups, and then the ends of the selected topics that are wanted, also of those that are not here yet. */
+    CompletableFuture<Void> read(Predicate<String> isWanted) {
+        SourceCluster source = loop.source();
+        NameFilter filter = new NameFilter(mirror.selection());
+        long startMs = context.clock().nowMs();
+        return source.view(List.of())
+                .thenCompose(brokers -> groups(mirror, source, brokers.checkedFor(mirror)))
+                // The view comes after the groups, so that it has every partition that they have written to.
+                .thenCompose(groups -> source.view().thenCompose(view -> {
+                    SortedMap<String, TopicId> ids = new TreeMap<>();
+                    view.checkedFor(mirror).topics().values().stream()
+                            .filter(topic -> filter.takes(topic) && isWanted.test(topic.name()))
+                            .forEach(topic -> ids.put(topic.name(), topic.id()));
+                    return new SourceTopics(mirror, source, ids.keySet())
+                            .offsets(view, SourceCluster.Edge.HIGH_WATERMARK)
+                            .thenAccept(ends -> {
+                                notesOnSource = notesOn(groups);
+                                barrier.add(new Reading(startMs, groups, ends, ids));
+                            });
+                }));
+    }
+
+    /** Commits the offsets of the newest reading that these copies have reached. */
+    CompletableFuture<Outcome> commitReached(List<CopyReport> reports) {
         ClusterImage image = context.image();
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        for (CopyStatus partition : partitions) {
-            if (partition.getEndOffset() >= 0
-                    && !partition.getState().equals(CopyStates.FAILED)
-                    && isSame(image, view, partition.getTopic())) {
-                ends.put(CopyStates.partition(partition), partition.getEndOffset());
-            }
+        OffsetBarrier.Copies copies = OffsetBarrier.copies(image, reports);
+        Optional<Reading> reached = barrier.reached(copies);
+        List<TopicPartition> behind =
+                barrier.waiting().map(reading -> reading.behind(copies)).orElse(List.of());
+        List<String> notes = new ArrayList<>(notesOnSource);
+        if (reached.isEmpty()) {
+            return CompletableFuture.completedFuture(new Outcome(OptionalLong.empty(), 0, List.of(), behind, notes));
         }
-        SortedMap<String, SourceCluster.GroupState> groups = read(source, view);
-        Optional<String> queues = noteOnQueues(groups);
+        Map<TopicPartition, Long> ends = copies.endsFor(reached.get());
+        SortedMap<String, GroupState> groups = new TreeMap<>(reached.get().groups());
         groups.values()
                 .removeIf(group ->
                         Collections.disjoint(ends.keySet(), group.offsets().keySet()));
         policy.retain(groups.keySet());
-        Outcome outcome =
-                new Outcome(List.copyOf(groups.keySet()), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        queues.ifPresent(outcome.refusals()::add);
-        List<MirrorException> failures = new ArrayList<>();
-        groups.forEach((name, group) -> {
-            if (group.hasMembers()) {
-                outcome.activeAtSource().add(name);
-            }
-            try {
-                copy(
-                        image,
-                        name,
-                        policy.due(name, group.offsets(), ends, context.clock().nowMs()));
-            } catch (MirrorException refused) {
-                if (refused.code() == ErrorCode.GROUP_NOT_EMPTY) {
-                    outcome.activeHere().add(name);
-                } else if (refused.code().isRetriable()) {
-                    failures.add(refused);
-                } else {
-                    outcome.refusals().add(refusal(name, refused.getMessage()));
-                }
+        List<String> activeAtSource = groups.keySet().stream()
+                .filter(name -> groups.get(name).hasMembers())
+                .toList();
+        return forEach(groups, (name, group) -> commit(image, name, policy.due(name, group.offsets(), ends, nowMs())))
+                .thenApply(refusals -> {
+                    notes.addAll(notesOnRefusals(refusals));
+                    return new Outcome(
+                            OptionalLong.of(reached.get().atMs()), groups.size(), activeAtSource, behind, notes);
+                });
+    }
+
+    private CompletableFuture<Void> commit(ClusterImage image, String group, Map<TopicPartition, Position> due) {
+        if (due.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return committed(image, group)
+                .thenCompose(here -> {
+                    Map<PartitionId, Position> offsets = new LinkedHashMap<>();
+                    policy.commits(group, due, here)
+                            .forEach((partition, position) -> offsets.put(
+                                    new PartitionId(
+                                            image.topic(partition.topic())
+                                                    .orElseThrow()
+                                                    .id(),
+                                            partition.partition()),
+                                    position));
+                    return offsets.isEmpty()
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : context.peers().commit(group, offsets);
+                })
+                .thenRunAsync(() -> policy.done(group, due, nowMs()), loop);
+    }
+
+    private CompletableFuture<Map<TopicPartition, Long>> committed(ClusterImage image, String group) {
+        return context.peers()
+                .committed(group)
+                .thenApplyAsync(
+                        byId -> {
+                            Map<TopicPartition, Long> offsets = new HashMap<>();
+                            byId.forEach((partition, offset) -> image.topic(partition.topic())
+                                    .ifPresent(topic -> offsets.put(
+                                            new TopicPartition(topic.name(), partition.partition()), offset)));
+                            return offsets;
+                        },
+                        loop);
+    }
+
+    private static List<String> notesOnRefusals(SortedMap<String, MirrorException> refusals) {
+        List<String> notes = new ArrayList<>();
+        List<String> activeHere = new ArrayList<>();
+        refusals.forEach((group, refused) -> {
+            if (refused.code() == ErrorCode.GROUP_NOT_EMPTY) {
+                activeHere.add(group);
+            } else {
+                notes.add("offsets of group " + TopicRules.abbreviate(group) + " are not copied: "
+                        + refused.getMessage());
             }
         });
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
+        if (!activeHere.isEmpty()) {
+            notes.add("offsets are not copied for groups that have members here: " + Amount.some(activeHere));
         }
-        return outcome;
+        return notes;
     }
 
-    /** False if the offsets at the source count the records of another topic, or this one is writable already. */
-    private boolean isSame(ClusterImage image, SourceView view, String topic) {
-        return image.topic(topic)
-                .flatMap(found -> image.mirrors().readOnlyLink(found.id()))
-                .filter(link -> view.replacement(mirror, link, topic).isEmpty())
-                .isPresent();
+    /** The groups that could skip records if the mirror failed over now. To be called after {@link #commitReached}. */
+    CompletableFuture<GroupsAtRisk> groupsAtRisk(List<CopyReport> reports) {
+        ClusterImage image = context.image();
+        GroupsAtRisk atRisk = new GroupsAtRisk();
+        barrier.overtaken(OffsetBarrier.copies(image, reports))
+                .ifPresent(
+                        reading -> reading.groups().keySet().forEach(group -> atRisk.add(reading, group, any -> true)));
+        Optional<Reading> waiting = barrier.waiting();
+        if (waiting.isEmpty()) {
+            return CompletableFuture.completedFuture(atRisk);
+        }
+        return forEach(waiting.get().groups(), (name, group) -> {
+                    // The policy's memory spares most of the calls.
+                    boolean hasAll = group.offsets().keySet().stream()
+                            .allMatch(partition ->
+                                    !waiting.get().ends().containsKey(partition) || policy.hasHandled(name, partition));
+                    return hasAll
+                            ? CompletableFuture.completedFuture(null)
+                            : committed(image, name)
+                                    .thenAccept(here ->
+                                            atRisk.add(waiting.get(), name, partition -> !here.containsKey(partition)));
+                })
+                .thenApply(refusals -> atRisk);
     }
 
-    private void copy(ClusterImage image, String group, Map<TopicPartition, SourceCluster.Position> due) {
-        if (due.isEmpty()) {
-            return;
+    /** Acts on one group after the other. Returns the lasting refusals, or fails at the end with one that may pass. */
+    private CompletableFuture<SortedMap<String, MirrorException>> forEach(
+            SortedMap<String, GroupState> groups, BiFunction<String, GroupState, CompletableFuture<Void>> action) {
+        SortedMap<String, MirrorException> refusals = new TreeMap<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (Map.Entry<String, GroupState> group : groups.entrySet()) {
+            done = done.thenCompose(before -> action.apply(group.getKey(), group.getValue()))
+                    .handleAsync(
+                            (nothing, failure) -> {
+                                if (failure != null) {
+                                    refusals.put(group.getKey(), MirrorException.of(failure));
+                                }
+                                return null;
+                            },
+                            loop);
         }
-        BrokerId coordinator = switch (context.groups().find(group).join()) {
-            case CoordinatorLocation.Found(BrokerId broker) -> broker;
-            case CoordinatorLocation.Missing(ErrorCode code, String message) ->
-                throw new MirrorException(code, message);
-        };
-        CommitOffsetsRequest.Builder commit =
-                CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
-        policy.commits(group, due, committed(image, coordinator, group))
-                .forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
-                        .setTopicId(WireBytes.topicId(
-                                image.topic(partition.topic()).orElseThrow().id()))
-                        .setPartition(partition.partition())
-                        .setOffset(position.offset())
-                        // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for
-                        // it.
-                        .setLeaderEpoch(-1)
-                        .setMetadata(position.metadata())));
-        if (commit.getOffsetsCount() > 0) {
-            for (CommittedOffset result : context.call(
-                            coordinator, channel -> stub(channel).commitOffsets(commit.build()))
-                    .getResultsList()) {
-                if (result.hasFailure()) {
-                    throw new MirrorException(
-                            ErrorCodes.fromProto(result.getFailure().getCode()),
-                            result.getFailure().getMessage());
+        return done.thenApply(all -> {
+            for (MirrorException refused : refusals.values()) {
+                if (refused.code().isRetriable()) {
+                    throw refused;
                 }
             }
-        }
-        policy.done(group, due, context.clock().nowMs());
+            return refusals;
+        });
     }
 
-    private Map<TopicPartition, Long> committed(ClusterImage image, BrokerId coordinator, String group) {
-        FetchOffsetsRequest request =
-                FetchOffsetsRequest.newBuilder().setGroupId(group).build();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (CommittedOffset offset : context.call(
-                        coordinator, channel -> stub(channel).fetchOffsets(request))
-                .getOffsetsList()) {
-            image.topic(TopicId.fromBytes(offset.getTopicId().toByteArray()))
-                    .ifPresent(topic ->
-                            offsets.put(new TopicPartition(topic.name(), offset.getPartition()), offset.getOffset()));
-        }
-        return offsets;
-    }
-
-    private static GroupServiceGrpc.GroupServiceBlockingStub stub(Channel channel) {
-        return GroupServiceGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_MS, TimeUnit.MILLISECONDS);
-    }
-
-    private static String refusal(String group, String why) {
-        return "offsets of group " + TopicRules.abbreviate(group) + " are not copied: " + why;
+    private long nowMs() {
+        return context.clock().nowMs();
     }
 }

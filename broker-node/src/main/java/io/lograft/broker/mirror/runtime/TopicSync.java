@@ -1,7 +1,7 @@
 package io.lograft.broker.mirror.runtime;
 
+import io.lograft.broker.mirror.ChangeOverEvent;
 import io.lograft.broker.mirror.CopiedSettings;
-import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.NameFilter;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
@@ -15,7 +15,6 @@ import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,31 +22,38 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
-/** Brings a mirror's topics, their partition counts and their settings to what the source has. For one thread. */
+/** Brings a mirror's topics, their partition counts and their settings to what the source has. Immutable. */
 final class TopicSync {
     private final MirrorContext context;
     private final Mirror mirror;
     private final SourceView view;
     private final SortedMap<String, TopicPlan> plans = new TreeMap<>();
-    private final SecureRandom random = new SecureRandom();
 
     /** Reads the topics' settings from the source, and changes nothing yet. */
-    TopicSync(MirrorContext context, Mirror mirror, SourceCluster source, SourceView view) {
-        this.context = context;
-        this.mirror = mirror;
-        this.view = view;
-        view.replacement(mirror).ifPresent(reason -> {
-            throw MirrorException.ofSource(reason);
-        });
+    static CompletableFuture<TopicSync> read(
+            MirrorContext context, Mirror mirror, SourceCluster source, SourceView view) {
         NameFilter filter = new NameFilter(mirror.selection());
-        List<String> names = view.topics().values().stream()
+        List<String> names = view.checkedFor(mirror).topics().values().stream()
                 .filter(filter::takes)
                 .map(SourceView.Topic::name)
                 .toList();
-        Map<String, SourceCluster.Settings> settings = source.await(source.settings(view.anyBroker(), names));
+        return source.settings(view.anyBroker(), names).thenApply(settings -> {
+            SortedMap<String, SourceCluster.Settings> selected = new TreeMap<>();
+            names.forEach(name -> selected.put(name, settings.get(name)));
+            return new TopicSync(context, mirror, view, selected);
+        });
+    }
+
+    private TopicSync(
+            MirrorContext context, Mirror mirror, SourceView view, Map<String, SourceCluster.Settings> settings) {
+        this.context = context;
+        this.mirror = mirror;
+        this.view = view;
         ClusterImage image = context.image();
-        for (String name : names) {
+        for (String name : settings.keySet()) {
             SourceView.Topic topic = view.topics().get(name);
             Optional<TopicLink> link =
                     LinkSettings.parse(topic.id(), settings.get(name).values());
@@ -59,13 +65,13 @@ final class TopicSync {
         return plans;
     }
 
-    /** The topics that the mirror copies or would create, except for these. */
-    List<String> copiedBesides(Set<String> topics) {
-        return plans.keySet().stream()
-                .filter(name -> !topics.contains(name))
-                .filter(name ->
-                        plans.get(name) instanceof TopicPlan.Create || plans.get(name) instanceof TopicPlan.Follow)
-                .toList();
+    /** The selected topics that the mirror neither copies nor would create. */
+    Set<String> leftOut() {
+        return plans.keySet().stream().filter(name -> !isCopied(name)).collect(Collectors.toSet());
+    }
+
+    private boolean isCopied(String name) {
+        return plans.get(name) instanceof TopicPlan.Create || plans.get(name) instanceof TopicPlan.Follow;
     }
 
     int partitionCount(String topic) {
@@ -86,14 +92,17 @@ final class TopicSync {
     }
 
     /** Carries the plans out, but for the reverse ones. Returns the refusals by topic. */
-    SortedMap<String, String> apply() {
+    CompletableFuture<SortedMap<String, String>> apply() {
         List<String> topics = new ArrayList<>();
         List<MetadataCommand> commands = new ArrayList<>();
         plans.forEach((name, plan) -> commands(name, plan).forEach(command -> {
             topics.add(name);
             commands.add(command);
         }));
-        List<CommandReply> replies = context.submitAll(commands);
+        return context.submitAll(commands).thenApply(replies -> refusals(topics, replies));
+    }
+
+    private SortedMap<String, String> refusals(List<String> topics, List<CommandReply> replies) {
         SortedMap<String, String> refusals = new TreeMap<>();
         for (int i = 0; i < replies.size(); i++) {
             if (!replies.get(i).isOk() && !wasCreatedMeanwhile(topics.get(i), replies.get(i))) {
@@ -115,7 +124,10 @@ final class TopicSync {
     private List<MetadataCommand> commands(String name, TopicPlan plan) {
         List<MetadataCommand> commands = new ArrayList<>();
         if (plan instanceof TopicPlan.Create(TopicLink.Origin origin, CopiedSettings settings)) {
-            TopicId id = new TopicId(random.nextLong(), random.nextLong());
+            TopicId id =
+                    new TopicId(context.random().getAsLong(), context.random().getAsLong());
+            SortedMap<String, String> values = new TreeMap<>(context.settings().newTopicSettings());
+            values.putAll(settings.values());
             commands.add(new MetadataCommand.AlterMirror(new MirrorChange.LinkNew(
                     TopicLink.of(id, mirror.name(), origin),
                     new MetadataCommand.CreateTopic(
@@ -123,9 +135,9 @@ final class TopicSync {
                             name,
                             partitionCount(name),
                             0,
-                            settings.values(),
+                            values,
                             context.settings().topics(),
-                            random.nextLong(),
+                            context.random().getAsLong(),
                             false,
                             false))));
         } else if (plan instanceof TopicPlan.Follow follow) {
@@ -134,7 +146,7 @@ final class TopicSync {
                 commands.add(new MetadataCommand.AlterMirror(new MirrorChange.Grow(new MetadataCommand.AddPartitions(
                         name,
                         partitionCount(name),
-                        random.nextLong(),
+                        context.random().getAsLong(),
                         context.clock().wallMs()))));
             }
         }
@@ -143,15 +155,26 @@ final class TopicSync {
 
     /** The notes of the plans and the refusals of {@link #apply}, as sentences. */
     List<String> notes(Map<String, String> refusals) {
+        ChangeOverEvent.TopicsSynced outcome = outcome(refusals);
+        List<String> notes = new ArrayList<>(outcome.notes());
+        outcome.skipped().forEach((name, reason) -> notes.add("topic " + name + " is not mirrored: " + reason));
+        return notes;
+    }
+
+    ChangeOverEvent.TopicsSynced outcome(Map<String, String> refusals) {
+        SortedMap<String, String> skipped = new TreeMap<>();
         List<String> notes = new ArrayList<>();
         plans.forEach((name, plan) -> {
             String note = refusals.getOrDefault(name, note(plan));
             boolean isMirrored = plan instanceof TopicPlan.Follow
                     || (plan instanceof TopicPlan.Create && !refusals.containsKey(name));
-            if (!note.isEmpty()) {
-                notes.add("topic " + name + (isMirrored ? ": " : " is not mirrored: ") + note);
+            if (!note.isEmpty() && isMirrored) {
+                notes.add("topic " + name + ": " + note);
+            } else if (!note.isEmpty()) {
+                skipped.put(name, note);
             }
         });
-        return notes;
+        return new ChangeOverEvent.TopicsSynced(
+                plans.keySet().stream().filter(this::isCopied).toList(), skipped, notes);
     }
 }

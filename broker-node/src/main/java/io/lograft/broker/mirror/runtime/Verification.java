@@ -94,6 +94,9 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
                 }
                 case SourceAnswer.Records records -> compare(log, new SourceBatches(records, read.offset()), found);
                 case SourceAnswer.OutOfRange(long start) when start > read.offset() -> found.setNextOffset(start);
+                case SourceAnswer.Throttled throttled -> {
+                    // The next fetch waits for as long as the source has asked.
+                }
                 case SourceAnswer.Unavailable(String reason) -> throw MirrorException.ofSource(reason);
                 default -> found.setDifference(endsEarly(found));
             }

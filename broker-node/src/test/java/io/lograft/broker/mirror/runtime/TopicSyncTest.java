@@ -1,7 +1,6 @@
 package io.lograft.broker.mirror.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -22,7 +21,6 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
-import io.lograft.proto.v1.EndMirrorRequest;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collections;
@@ -30,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -56,27 +55,48 @@ final class TopicSyncTest {
             null,
             broker -> Optional.empty(),
             address -> source,
-            new MirrorContext.Settings(new TopicDefaults(1, 1, 1, FlushMode.COMMIT), Duration.ZERO, Duration.ZERO),
-            Clock.SYSTEM);
+            new MirrorContext.Settings(
+                    new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                    Map.of("remote.storage.enable", "true"),
+                    Duration.ZERO,
+                    Duration.ZERO),
+            Clock.SYSTEM,
+            new Random(1)::nextLong);
     private boolean refusesTopics;
 
     @BeforeEach
     void mirrorOrders() {
         metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        context.change(new MirrorChange.Define(FIRST));
+        context.change(new MirrorChange.Define(FIRST)).join();
         offer("orders", AT_SOURCE);
-        assertThat(sync(FIRST).apply()).isEmpty();
+        assertThat(sync(FIRST).apply().join()).isEmpty();
     }
 
     @Test
-    void aPromotionDoesNotEndAMirrorThatLacksATopic() {
+    void aMirroredTopicGetsWhatEveryNewTopicGetsAndKeepsIt() {
+        assertThat(sync(FIRST).apply().join()).isEmpty();
+
+        assertThat(metadata.image().topic("orders").orElseThrow().configs())
+                .containsEntry("remote.storage.enable", "true");
+    }
+
+    @Test
+    void aTopicThatCannotBeCreatedCountsAsOneToCopy() {
         offer("late", new TopicId(8, 8));
         refusesTopics = true;
-        EndMirrorRequest promotion =
-                EndMirrorRequest.newBuilder().setName("first").setTimeoutMs(1).build();
+        TopicSync sync = sync(FIRST);
 
-        assertThatThrownBy(() -> new ChangeOver(context, promotion).run())
-                .hasMessageContaining("not mirrored yet: late");
+        assertThat(sync.outcome(sync.apply().join()).copied()).containsExactly("late", "orders");
+    }
+
+    @Test
+    void aCopyThatWasDeletedAndCameBackWithoutItsLinkIsNamed() {
+        metadata.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()))
+                .join();
+        metadata.topic(new TopicId(9, 9), "orders", 2);
+
+        assertThat(sync(FIRST).outcome(Map.of()).skipped()).containsOnlyKeys("orders");
+        assertThat(sync(FIRST).leftOut()).containsExactly("orders");
     }
 
     @Test
@@ -105,7 +125,8 @@ final class TopicSyncTest {
 
     @Test
     void theWayBackSharesNothingOfAPartitionThatHadFailed() {
-        context.change(new MirrorChange.Fail(new PartitionId(orders(), 1), "the source has lost records"));
+        context.change(new MirrorChange.Fail(new PartitionId(orders(), 1), "the source has lost records"))
+                .join();
         end(3, 4);
         // The source shows its link as this cluster does.
         settings.putAll(LinkSettings.of(metadata.image(), orders()));
@@ -122,8 +143,10 @@ final class TopicSyncTest {
     }
 
     private void end(long first, long second) {
-        context.change(new MirrorChange.Advance(orders(), TopicLink.State.STOPPING, List.of()));
-        context.change(new MirrorChange.Advance(orders(), TopicLink.State.FAILED_OVER, List.of(first, second)));
+        context.change(new MirrorChange.Advance(orders(), TopicLink.State.STOPPING, List.of()))
+                .join();
+        context.change(new MirrorChange.Advance(orders(), TopicLink.State.FAILED_OVER, List.of(first, second)))
+                .join();
     }
 
     private TopicId orders() {
@@ -139,7 +162,7 @@ final class TopicSyncTest {
     }
 
     private TopicSync sync(Mirror mirror) {
-        return new TopicSync(context, mirror, source, view);
+        return TopicSync.read(context, mirror, source, view).join();
     }
 
     private void offer(String name, TopicId id) {

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -73,19 +74,23 @@ final class VerificationTest {
                 null,
                 id -> Optional.empty(),
                 address -> source(),
-                new MirrorContext.Settings(DEFAULTS, Duration.ZERO, Duration.ZERO),
-                broker);
+                new MirrorContext.Settings(DEFAULTS, Map.of(), Duration.ZERO, Duration.ZERO),
+                broker,
+                new Random(1)::nextLong);
         context.change(new MirrorChange.Define(new Mirror(
-                "old",
-                new Mirror.Source("source:9092", "", "source-id"),
-                new Mirror.Selection(List.of(), List.of(), List.of()),
-                0,
-                false,
-                Mirror.State.RUNNING)));
+                        "old",
+                        new Mirror.Source("source:9092", "", "source-id"),
+                        new Mirror.Selection(List.of(), List.of(), List.of()),
+                        0,
+                        false,
+                        Mirror.State.RUNNING)))
+                .join();
         TopicId id = TieredBroker.ORDERS.topic();
         context.change(new MirrorChange.LinkNew(
-                TopicLink.of(id, "old", new TopicLink.Origin(AT_SOURCE, List.of("source-id"))),
-                new MetadataCommand.CreateTopic(id, "orders", 1, 0, new TreeMap<>(), DEFAULTS, 1, false, false)));
+                        TopicLink.of(id, "old", new TopicLink.Origin(AT_SOURCE, List.of("source-id"))),
+                        new MetadataCommand.CreateTopic(
+                                id, "orders", 1, 0, new TreeMap<>(), DEFAULTS, 1, false, false)))
+                .join();
         VerifyMirrorRequest request = VerifyMirrorRequest.newBuilder()
                 .setName("old")
                 .setTopic("orders")
@@ -116,6 +121,6 @@ final class VerificationTest {
                     .slices()
                     .forEach(slice -> bytes.put(slice.duplicate()));
         }
-        return new SourceAnswer.Records(bytes.flip(), List.of(), 0, 3);
+        return new SourceAnswer.Records(bytes.flip(), List.of(), 0, 3, 3);
     }
 }

@@ -1,0 +1,67 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.MirrorProgress.Step;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+
+/**
+ * Turns the steps of one attempt of a {@link ChangeOver} into changes of the metadata. Pure.
+ *
+ * @param isStored false below metadata version 6. There only the links change, each by a command of its own
+ */
+record AttemptLog(String mirror, long id, int broker, boolean isStored) {
+
+    static AttemptLog of(ClusterImage image, String mirror, long id, int broker) {
+        return new AttemptLog(mirror, id, broker, image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES);
+    }
+
+    /** True if another attempt has taken over from this one, which has stored a step. */
+    boolean isReplaced(ClusterImage image) {
+        return isStored && image.mirrors().progress(mirror).attemptId() != id;
+    }
+
+    /** {@code newlyFrozen} is added to the stored topics. */
+    ChangeOverEffect.Submit step(
+            Step step, long replacedAttempt, Collection<TopicId> topics, SortedSet<String> newlyFrozen) {
+        if (isStored) {
+            return submit(new MirrorChange.TakeStep(
+                    mirror,
+                    replacedAttempt,
+                    new MirrorProgress.Attempt(id, broker, step, List.copyOf(topics), newlyFrozen)));
+        }
+        TopicLink.State state = step == Step.STOPPING ? TopicLink.State.STOPPING : TopicLink.State.MIRRORING;
+        return new ChangeOverEffect.Submit(topics.stream()
+                .<MirrorChange>map(topic -> new MirrorChange.Advance(topic, state, List.of()))
+                .toList());
+    }
+
+    ChangeOverEffect.Submit complete(TopicLink.State state, SortedMap<TopicId, List<Long>> ends, boolean endsMirror) {
+        if (isStored) {
+            return submit(new MirrorChange.Complete(mirror, id, state, ends, endsMirror));
+        }
+        List<MirrorChange> changes = new ArrayList<>();
+        ends.forEach((topic, offsets) -> changes.add(new MirrorChange.Advance(topic, state, offsets)));
+        if (endsMirror) {
+            changes.add(new MirrorChange.Switch(mirror, Mirror.State.ENDED));
+        }
+        return new ChangeOverEffect.Submit(changes);
+    }
+
+    ChangeOverEffect.Submit undone() {
+        return isStored ? submit(new MirrorChange.Undone(mirror, id)) : new ChangeOverEffect.Submit(List.of());
+    }
+
+    private static ChangeOverEffect.Submit submit(MirrorChange change) {
+        return new ChangeOverEffect.Submit(List.of(change));
+    }
+}

@@ -1,0 +1,448 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.mirror.ChangeOverEvent.Access;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorProgress.Step;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.control.MirrorRules;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides how mirrored topics become writable, by a promotion or a failover. A promotion passes through all phases of
+ * {@link Phase} in their order. A failover has only those that need no source: STOP, SETTLE, COMPLETE and SPREAD.
+ *
+ * <p>Each change is stored before it is made, and COMPLETE is one entry of the metadata log. So if the broker dies,
+ * either all topics are writable, or the metadata hold all that {@link ChangeOverUndo} needs. An obstacle or trouble
+ * repeats its phase until the deadline, and then leads to that undo too.
+ *
+ * <p>Pure. Owned by: its run.
+ */
+public final class ChangeOver implements ChangeOverCore {
+    static final long LOOK_MS = 200;
+
+    /** A source is made read-only only once the copy is this close, so that its producers are not refused for long. */
+    private static final long CLOSE_MS = 5_000;
+
+    /** The outcome of the last command is asked for this long, even past the deadline. */
+    private static final long COMPLETE_MS = 30_000;
+
+    private static final long SPREAD_MS = 5_000;
+
+    /**
+     * What the operator asks for.
+     *
+     * @param topics empty for all, which ends the mirror
+     */
+    public record Request(String mirror, List<String> topics, boolean isFailover, long deadlineMs) {
+        public TopicLink.State goal() {
+            return isFailover ? TopicLink.State.FAILED_OVER : TopicLink.State.PROMOTED;
+        }
+    }
+
+    private enum Phase {
+        /** Creates the source's newest topics here. */
+        SYNC,
+        /** Stores the attempt, in place of any other. */
+        BEGIN,
+        /** Waits until the copy is close to the source. */
+        APPROACH,
+        /** Asks which topics can be made read-only at the source. */
+        INSPECT,
+        /** Stores their names. */
+        ANNOUNCE,
+        FREEZE,
+        /** Waits until the source stands still. */
+        WATCH,
+        /** Returns to WATCH unless the copy has reached the source's ends. */
+        COMPARE,
+        /** Stores the step that stops the copying. */
+        STOP,
+        /** Waits until all leaders have stopped, so that the end offsets are exact. */
+        SETTLE,
+        COPY_OFFSETS,
+        /** These three fail if the source has changed while the copy stopped. */
+        RECHECK_TOPICS,
+        RECHECK_FREEZE,
+        RECHECK_ENDS,
+        COMPLETE,
+        /** Waits a moment until the leaders know, because Kafka's producers do not retry a refusal. */
+        SPREAD
+    }
+
+    private final Request request;
+    private final Mirror mirror;
+    private final AttemptLog log;
+    private final Standstill standstill = new Standstill();
+    private final Set<String> notes = new LinkedHashSet<>();
+
+    /** The source's topics that this attempt makes read-only, and those that were read-only already. */
+    private final SortedSet<String> frozen = new TreeSet<>();
+
+    private final SortedSet<String> foundFrozen = new TreeSet<>();
+    private final SortedSet<String> open = new TreeSet<>();
+    private SortedMap<String, TopicId> topics;
+    private List<CopyReport> copies = List.of();
+    private Phase phase;
+    private boolean isAnswerDue;
+    private boolean hasBegun;
+    private long phaseEndMs;
+
+    /** Null unless the attempt has failed. */
+    private ChangeOverUndo undo;
+
+    /** Throws {@link MirrorException} for a request that cannot work. The id is random, and not 0. */
+    public ChangeOver(Request request, ClusterImage image, long id, BrokerId self) {
+        this.request = request;
+        this.mirror = image.mirrors()
+                .named(request.mirror())
+                .orElseThrow(() -> MirrorException.of(MirrorRules.unknown(request.mirror())));
+        this.log = AttemptLog.of(image, mirror.name(), id, self.value());
+        this.topics = chosen(image);
+        boolean isRunning = mirror.state() == Mirror.State.RUNNING;
+        if (!request.isFailover() && !isRunning && !topics.isEmpty()) {
+            throw new MirrorException(
+                    ErrorCode.UNSAFE_CHANGE, "mirror " + mirror.name() + " is paused; resume it first");
+        }
+        this.phase = request.isFailover() || !isRunning ? Phase.STOP : Phase.SYNC;
+    }
+
+    /** The topics of the request that are still read-only. */
+    private SortedMap<String, TopicId> chosen(ClusterImage image) {
+        SortedMap<String, TopicLink> links = new TreeMap<>();
+        image.mirrors()
+                .linksOf(mirror.name())
+                .forEach(link ->
+                        links.put(image.topic(link.topic()).orElseThrow().name(), link));
+        for (String name : request.topics()) {
+            if (!links.containsKey(name)) {
+                throw new MirrorException(
+                        ErrorCode.UNKNOWN_TOPIC,
+                        "mirror " + mirror.name() + " has no topic '" + TopicRules.abbreviate(name) + "'");
+            }
+        }
+        SortedMap<String, TopicId> chosen = new TreeMap<>();
+        links.forEach((name, link) -> {
+            if (link.isReadOnly() && (endsMirror() || request.topics().contains(name))) {
+                chosen.put(name, link.topic());
+            }
+        });
+        return chosen;
+    }
+
+    @Override
+    public ChangeOverEffect on(ChangeOverEvent event, ClusterImage image, long nowMs) {
+        if (undo != null) {
+            return undo.on(event, image, nowMs);
+        }
+        try {
+            if (phase.compareTo(Phase.COMPLETE) < 0) {
+                checkStillPossible(image);
+            }
+            if (isAnswerDue) {
+                return answered(event, image, nowMs);
+            }
+            boolean hasNothingToDo =
+                    !hasBegun && topics.isEmpty() && (!endsMirror() || mirror.state() == Mirror.State.ENDED);
+            return hasNothingToDo ? succeed() : ask(phase, image);
+        } catch (MirrorException failure) {
+            return giveUp(failure, image, nowMs);
+        }
+    }
+
+    private void checkStillPossible(ClusterImage image) {
+        if (hasBegun && log.isReplaced(image)) {
+            throw new MirrorException(
+                    ErrorCode.UNSAFE_CHANGE,
+                    "another promotion or failover of mirror " + mirror.name() + " has taken over, or this broker was"
+                            + " taken for dead; see \"lograft mirror describe\"");
+        }
+        if (hasBegun && !request.isFailover()) {
+            topics.forEach((name, id) -> image.mirrors()
+                    .link(id)
+                    .ifPresent(link -> link.findings().failures().forEach((partition, reason) -> {
+                        throw refusal(name + "-" + partition + " has failed: " + reason);
+                    })));
+        }
+    }
+
+    private ChangeOverEffect ask(Phase next, ClusterImage image) {
+        phase = next;
+        isAnswerDue = true;
+        SortedSet<String> names = new TreeSet<>(topics.keySet());
+        return switch (phase) {
+            case SYNC, RECHECK_TOPICS -> new ChangeOverEffect.SyncTopics();
+            case BEGIN -> step(Step.CATCHING_UP, image);
+            case APPROACH, COMPARE, SETTLE, SPREAD -> new ChangeOverEffect.Survey();
+            case INSPECT, RECHECK_FREEZE -> new ChangeOverEffect.ReadAccess(names);
+            case ANNOUNCE -> step(Step.FREEZING, image);
+            case FREEZE -> new ChangeOverEffect.SetReadOnly(new TreeSet<>(frozen), true);
+            case WATCH, RECHECK_ENDS -> new ChangeOverEffect.ReadEnds(names);
+            case STOP -> step(Step.STOPPING, image);
+            case COPY_OFFSETS -> new ChangeOverEffect.CopyOffsets(names);
+            case COMPLETE -> log.complete(request.goal(), ends(), endsMirror());
+        };
+    }
+
+    private ChangeOverEffect step(Step step, ClusterImage image) {
+        long replaced =
+                hasBegun ? log.id() : image.mirrors().progress(mirror.name()).attemptId();
+        return log.step(step, replaced, topics.values(), step == Step.FREEZING ? frozen : new TreeSet<>());
+    }
+
+    private ChangeOverEffect answered(ChangeOverEvent event, ClusterImage image, long nowMs) {
+        return switch (event) {
+            case ChangeOverEvent.Failed(MirrorException trouble) -> troubled(trouble, nowMs);
+            case ChangeOverEvent.TopicsSynced synced -> synced(synced, image);
+            case ChangeOverEvent.Done done -> stored(image, nowMs);
+            case ChangeOverEvent.Surveyed survey -> surveyed(survey, image, nowMs);
+            case ChangeOverEvent.AccessRead read when phase == Phase.INSPECT -> inspected(read, image);
+            case ChangeOverEvent.AccessRead read -> {
+                checkStillFrozen(read);
+                yield ask(Phase.RECHECK_ENDS, image);
+            }
+            case ChangeOverEvent.Altered altered -> {
+                notes.addAll(altered.refusals().values());
+                open.addAll(altered.refusals().keySet());
+                yield ask(Phase.WATCH, image);
+            }
+            case ChangeOverEvent.EndsRead ends
+            when phase == Phase.WATCH -> unless(standstill.look(ends, nowMs), Phase.COMPARE, image, nowMs);
+            case ChangeOverEvent.EndsRead ends -> {
+                standstill
+                        .look(ends, nowMs)
+                        .or(() -> standstill.notReached(copies))
+                        .ifPresent(obstacle -> {
+                            throw refusal(obstacle);
+                        });
+                yield complete(image, nowMs);
+            }
+            case ChangeOverEvent.OffsetsCopied copied -> {
+                copied.obstacle().ifPresent(obstacle -> {
+                    throw refusal(obstacle);
+                });
+                notes.addAll(copied.notes());
+                yield ask(Phase.RECHECK_TOPICS, image);
+            }
+        };
+    }
+
+    private ChangeOverEffect troubled(MirrorException trouble, long nowMs) {
+        if (phase == Phase.SPREAD) {
+            return succeed();
+        }
+        if (phase == Phase.COMPLETE && trouble.code().isRetriable()) {
+            // The topics may be writable, so the source must stay as it is.
+            return nowMs < phaseEndMs ? again() : new ChangeOverEffect.Fail(unknownOutcome(trouble));
+        }
+        boolean hasLostRace = !hasBegun && log.isStored() && trouble.code() == ErrorCode.UNSAFE_CHANGE;
+        boolean mayPass = trouble.code().isRetriable()
+                || hasLostRace
+                || (trouble.code() == ErrorCode.MIRROR_SOURCE_FAILED && phase != Phase.SYNC);
+        if (!mayPass) {
+            throw trouble;
+        }
+        return waitFor(trouble.getMessage(), nowMs);
+    }
+
+    private ChangeOverEffect synced(ChangeOverEvent.TopicsSynced synced, ClusterImage image) {
+        if (phase == Phase.SYNC) {
+            topics = chosen(image);
+        }
+        // An ended mirror would never copy a topic that could not be created here, or is newer than the request.
+        List<String> left = synced.copied().stream()
+                .filter(name -> !topics.containsKey(name))
+                .toList();
+        if (endsMirror() && !left.isEmpty()) {
+            throw refusal("these topics of the source are not mirrored yet: " + Amount.some(left)
+                    + ". See \"lograft mirror describe\" and try again, or name the other topics with --topic");
+        }
+        notes.addAll(synced.notes());
+        synced.skipped().forEach((name, reason) -> {
+            if (!topics.containsKey(name)) {
+                notes.add("topic " + name + " was NOT promoted, and the source may have records of it that are missing"
+                        + " here. It is not mirrored: " + reason);
+            }
+        });
+        return ask(phase == Phase.SYNC ? Phase.BEGIN : Phase.RECHECK_FREEZE, image);
+    }
+
+    private ChangeOverEffect stored(ClusterImage image, long nowMs) {
+        hasBegun = true;
+        if (phase == Phase.COMPLETE) {
+            phaseEndMs = nowMs + SPREAD_MS;
+        } else {
+            checkStillPossible(image);
+        }
+        Phase next = switch (phase) {
+            case BEGIN -> Phase.APPROACH;
+            case ANNOUNCE -> Phase.FREEZE;
+            case STOP -> Phase.SETTLE;
+            case COMPLETE -> Phase.SPREAD;
+            default -> throw new IllegalStateException(phase + " stores nothing");
+        };
+        return ask(next, image);
+    }
+
+    private ChangeOverEffect surveyed(ChangeOverEvent.Surveyed survey, ClusterImage image, long nowMs) {
+        if (phase == Phase.SPREAD) {
+            return survey.isCurrent() || nowMs >= phaseEndMs ? succeed() : again();
+        }
+        copies = survey.copies().stream()
+                .filter(copy -> topics.containsKey(copy.partition().topic()))
+                .toList();
+        if (phase == Phase.APPROACH) {
+            return unless(notClose(), Phase.INSPECT, image, nowMs);
+        }
+        if (phase == Phase.COMPARE) {
+            phase = Phase.WATCH;
+            return unless(standstill.notReached(copies), Phase.STOP, image, nowMs);
+        }
+        Optional<String> obstacle = notStopped(survey);
+        boolean needsSource = !request.isFailover() && mirror.state() == Mirror.State.RUNNING;
+        return obstacle.isPresent() || needsSource
+                ? unless(obstacle, Phase.COPY_OFFSETS, image, nowMs)
+                : complete(image, nowMs);
+    }
+
+    private Optional<String> notClose() {
+        // A throttled mirror pauses after each large batch.
+        long lagMsMax = mirror.throttleBytesPerSecond() > 0 ? 2 * CLOSE_MS : CLOSE_MS;
+        return copies.stream()
+                .filter(copy -> !copy.state().equals(CopyReport.MIRRORING) || copy.lagMs() > lagMsMax)
+                .findFirst()
+                .map(copy -> copy.state().equals(CopyReport.MIRRORING)
+                        ? copy.withNote(copy.partition() + " is " + Amount.ofSeconds(copy.lagMs() / 1_000)
+                                + " behind the source")
+                        : copy.described());
+    }
+
+    private Optional<String> notStopped(ChangeOverEvent.Surveyed survey) {
+        return copies.stream()
+                .filter(copy -> !copy.state().equals(CopyReport.STOPPED))
+                .findFirst()
+                .map(CopyReport::described)
+                .or(() -> survey.isCurrent()
+                        ? Optional.empty()
+                        : Optional.of("a broker here does not answer, or is behind the metadata"));
+    }
+
+    private ChangeOverEffect inspected(ChangeOverEvent.AccessRead read, ClusterImage image) {
+        read.topics().forEach((topic, access) -> {
+            switch (access) {
+                case WRITABLE -> frozen.add(topic);
+                case READ_ONLY -> foundFrozen.add(topic);
+                case NOT_SETTABLE, UNKNOWN -> open.add(topic);
+            }
+        });
+        return ask(Phase.ANNOUNCE, image);
+    }
+
+    /** The undo of an earlier attempt may reach the source late. */
+    private void checkStillFrozen(ChangeOverEvent.AccessRead read) {
+        List<String> thawed = read.topics().keySet().stream()
+                .filter(topic -> read.topics().get(topic) == Access.WRITABLE && !open.contains(topic))
+                .toList();
+        if (!thawed.isEmpty()) {
+            throw refusal("read.only was removed from " + Amount.some(thawed) + " at the source meanwhile");
+        }
+    }
+
+    private ChangeOverEffect complete(ClusterImage image, long nowMs) {
+        phaseEndMs = Math.max(request.deadlineMs(), nowMs + COMPLETE_MS);
+        if (!open.isEmpty()) {
+            notes.add("the source still accepts records for " + Amount.some(List.copyOf(open))
+                    + ". Those that are written there from now on are not copied");
+        }
+        if (request.isFailover() && !topics.isEmpty()) {
+            notes.add("the source was not asked. What it accepted after the end offsets is missing here, and a"
+                    + " transaction may be here only in part");
+        }
+        // A promotion is expected to leave its own topics read-only. The rest stays only if the mirror ends.
+        List<String> left = image.mirrors().progress(mirror.name()).frozen().stream()
+                .filter(topic -> topics.containsKey(topic) ? request.isFailover() : endsMirror())
+                .toList();
+        if (!left.isEmpty()) {
+            notes.add("an earlier promotion may have left read.only=true on these topics of the source: "
+                    + Amount.some(left));
+        }
+        return ask(Phase.COMPLETE, image);
+    }
+
+    private SortedMap<TopicId, List<Long>> ends() {
+        SortedMap<TopicId, List<Long>> ends = new TreeMap<>();
+        topics.values().forEach(id -> ends.put(id, new ArrayList<>()));
+        copies.forEach(copy -> ends.get(topics.get(copy.partition().topic())).add(copy.endOffset()));
+        return ends;
+    }
+
+    private ChangeOverEffect succeed() {
+        if (topics.isEmpty()) {
+            notes.add("no topic was read-only any more");
+        }
+        return new ChangeOverEffect.Succeed(new TreeSet<>(topics.keySet()), List.copyOf(notes));
+    }
+
+    private ChangeOverEffect unless(Optional<String> obstacle, Phase next, ClusterImage image, long nowMs) {
+        return obstacle.isPresent() ? waitFor(obstacle.get(), nowMs) : ask(next, image);
+    }
+
+    private ChangeOverEffect waitFor(String obstacle, long nowMs) {
+        if (nowMs >= request.deadlineMs()) {
+            throw refusal(obstacle);
+        }
+        return again();
+    }
+
+    private ChangeOverEffect again() {
+        isAnswerDue = false;
+        return new ChangeOverEffect.Wait(LOOK_MS);
+    }
+
+    private ChangeOverEffect giveUp(MirrorException failure, ClusterImage image, long nowMs) {
+        // Without stored steps, a refused completion may have made some topics writable.
+        if (!hasBegun || (phase == Phase.COMPLETE && !log.isStored())) {
+            return new ChangeOverEffect.Fail(failure);
+        }
+        foundFrozen.removeAll(image.mirrors().progress(mirror.name()).frozen());
+        MirrorException cause = foundFrozen.isEmpty() || log.isReplaced(image)
+                ? failure
+                : failure.and("These topics had read.only=true at the source already, and keep it: "
+                        + Amount.some(List.copyOf(foundFrozen)));
+        undo = ChangeOverUndo.after(cause, log, topics.values(), phase.compareTo(Phase.FREEZE) < 0 ? Set.of() : frozen);
+        return undo.on(new ChangeOverEvent.Done(), image, nowMs);
+    }
+
+    private boolean endsMirror() {
+        return request.topics().isEmpty();
+    }
+
+    private MirrorException refusal(String obstacle) {
+        return new MirrorException(
+                ErrorCode.UNSAFE_CHANGE,
+                "no topic of mirror " + mirror.name() + " was made writable, because " + obstacle);
+    }
+
+    private MirrorException unknownOutcome(MirrorException trouble) {
+        MirrorException unknown = new MirrorException(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "it is not known whether the topics of mirror " + mirror.name() + " have become writable: "
+                        + trouble.getMessage() + ". Repeat the command");
+        return frozen.isEmpty()
+                ? unknown
+                : unknown.and("These topics have read.only=true at the source: " + Amount.some(List.copyOf(frozen)));
+    }
+}

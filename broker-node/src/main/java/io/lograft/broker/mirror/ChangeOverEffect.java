@@ -1,0 +1,39 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.metadata.command.MirrorChange;
+import java.util.List;
+import java.util.SortedSet;
+
+/** What a {@link ChangeOver} wants done next. Each effect names the event that answers it, unless it fails. */
+public sealed interface ChangeOverEffect {
+
+    /** Creates the source's new topics and partitions here. {@link ChangeOverEvent.TopicsSynced} */
+    record SyncTopics() implements ChangeOverEffect {}
+
+    /** Asks the leaders here how far they are. {@link ChangeOverEvent.Surveyed} */
+    record Survey() implements ChangeOverEffect {}
+
+    /** Asks the source whether its topics take records. {@link ChangeOverEvent.AccessRead} */
+    record ReadAccess(SortedSet<String> topics) implements ChangeOverEffect {}
+
+    /** Sets or removes {@code read.only} at the source. {@link ChangeOverEvent.Altered} */
+    record SetReadOnly(SortedSet<String> topics, boolean isReadOnly) implements ChangeOverEffect {}
+
+    /** Asks the source where its topics end. {@link ChangeOverEvent.EndsRead} */
+    record ReadEnds(SortedSet<String> topics) implements ChangeOverEffect {}
+
+    /** Copies the groups' offsets for these topics. {@link ChangeOverEvent.OffsetsCopied} */
+    record CopyOffsets(SortedSet<String> topics) implements ChangeOverEffect {}
+
+    /** Submits the changes, and fails if one is refused. {@link ChangeOverEvent.Done} */
+    record Submit(List<MirrorChange> changes) implements ChangeOverEffect {}
+
+    /** {@link ChangeOverEvent.Done} */
+    record Wait(long ms) implements ChangeOverEffect {}
+
+    /** The run is over. These topics have become writable. */
+    record Succeed(SortedSet<String> topics, List<String> notes) implements ChangeOverEffect {}
+
+    /** The run is over. */
+    record Fail(MirrorException cause) implements ChangeOverEffect {}
+}

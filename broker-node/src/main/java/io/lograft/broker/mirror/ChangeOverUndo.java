@@ -1,0 +1,190 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.mirror.ChangeOverEvent.Access;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.MirrorProgress.Step;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Undoes a promotion or failover that has failed, or whose broker has died: the topics are copied again, and the source
+ * takes records again.
+ *
+ * <pre>
+ * STORING   → THAWING   the step UNDOING is stored, so the attempt cannot complete, and no other has taken over
+ * THAWING   → CHECKING  the source has refused a change, which does not matter if the topic is writable anyway
+ * CHECKING  → CHECKING  after a pause, while the source does not answer
+ * CHECKING  → STORING   after a pause, because a topic is still read-only
+ * any       → CLEARING  no topic is read-only at the source any more
+ * </pre>
+ *
+ * Each change at the source follows a step that was just stored. Otherwise a broker that is cut off from the quorum could
+ * make the source writable after another one has completed a promotion.
+ *
+ * <p>Pure. Owned by: its run.
+ */
+public final class ChangeOverUndo implements ChangeOverCore {
+    static final long RETRY_MS = 5_000;
+
+    private enum Phase {
+        STORING,
+        THAWING,
+        CHECKING,
+        CLEARING
+    }
+
+    private final AttemptLog log;
+    private final Collection<TopicId> topics;
+
+    /** Why the attempt has failed; empty if no operator waits. */
+    private final Optional<MirrorException> cause;
+
+    /** The topics that may still be read-only at the source. */
+    private final SortedSet<String> frozen;
+
+    private long replacedAttempt;
+    private Phase phase = Phase.STORING;
+    private boolean isAnswerDue;
+    private boolean isStepStored;
+
+    private ChangeOverUndo(
+            AttemptLog log, Collection<TopicId> topics, Set<String> frozen, Optional<MirrorException> cause) {
+        this.log = log;
+        this.topics = List.copyOf(topics);
+        this.frozen = new TreeSet<>(frozen);
+        this.cause = cause;
+        this.replacedAttempt = log.id();
+    }
+
+    /** For the attempt's own run, which tries once and then fails with the cause. */
+    static ChangeOverUndo after(MirrorException cause, AttemptLog log, Collection<TopicId> topics, Set<String> frozen) {
+        return new ChangeOverUndo(log, topics, frozen, Optional.of(cause));
+    }
+
+    /** For a stored attempt that no run works on. It tries until it succeeds, or another attempt takes over. */
+    public static ChangeOverUndo ofAbandoned(MirrorProgress progress, long id, BrokerId self) {
+        ChangeOverUndo undo = new ChangeOverUndo(
+                new AttemptLog(progress.mirror(), id, self.value(), true), List.of(), Set.of(), Optional.empty());
+        undo.replacedAttempt = progress.attemptId();
+        return undo;
+    }
+
+    /** True if this broker is to undo the stored attempt, unless it has a run of its own for that mirror. */
+    public static boolean isDueAt(BrokerId self, MirrorProgress progress, ClusterImage image) {
+        return progress.attempt()
+                .map(attempt -> new BrokerId(attempt.broker()))
+                .filter(owner -> owner.equals(self)
+                        || (image.broker(owner).filter(BrokerImage::isLive).isEmpty() && image.isFirstLive(self)))
+                .isPresent();
+    }
+
+    @Override
+    public ChangeOverEffect on(ChangeOverEvent event, ClusterImage image, long nowMs) {
+        if (!isAnswerDue) {
+            return ask(phase, image);
+        }
+        return switch (event) {
+            case ChangeOverEvent.Failed(MirrorException failure)
+            when phase == Phase.STORING -> notStored(failure, image);
+            case ChangeOverEvent.Failed failed -> later(frozen.isEmpty() ? Phase.CLEARING : Phase.CHECKING);
+            case ChangeOverEvent.Done done when phase == Phase.STORING -> stored(image);
+            case ChangeOverEvent.Done done -> end();
+            case ChangeOverEvent.Altered altered -> {
+                frozen.retainAll(altered.refusals().keySet());
+                yield frozen.isEmpty() ? thawed(image) : ask(Phase.CHECKING, image);
+            }
+            case ChangeOverEvent.AccessRead read -> {
+                frozen.removeIf(topic -> read.topics().get(topic) == Access.WRITABLE
+                        || read.topics().get(topic) == Access.NOT_SETTABLE);
+                yield frozen.isEmpty() ? thawed(image) : later(Phase.STORING);
+            }
+            default -> throw new IllegalStateException(event + " does not answer " + phase);
+        };
+    }
+
+    private ChangeOverEffect ask(Phase next, ClusterImage image) {
+        if (isStepStored && log.isReplaced(image)) {
+            return leaveToSuccessor();
+        }
+        phase = next;
+        isAnswerDue = true;
+        return switch (phase) {
+            case STORING -> log.step(Step.UNDOING, replacedAttempt, topics, frozen);
+            case THAWING -> new ChangeOverEffect.SetReadOnly(new TreeSet<>(frozen), false);
+            case CHECKING -> new ChangeOverEffect.ReadAccess(new TreeSet<>(frozen));
+            case CLEARING -> log.undone();
+        };
+    }
+
+    private ChangeOverEffect stored(ClusterImage image) {
+        isStepStored = true;
+        replacedAttempt = log.id();
+        frozen.addAll(image.mirrors().progress(log.mirror()).frozen());
+        return frozen.isEmpty() ? thawed(image) : ask(Phase.THAWING, image);
+    }
+
+    private ChangeOverEffect notStored(MirrorException failure, ClusterImage image) {
+        if (cause.isEmpty()) {
+            // The next undo starts from newer metadata.
+            return new ChangeOverEffect.Fail(failure);
+        }
+        if (!log.isStored()) {
+            // No other broker knows of the freeze.
+            return frozen.isEmpty() ? end() : ask(Phase.THAWING, image);
+        }
+        if (failure.code().isRetriable()) {
+            return end();
+        }
+        // A broker that was paused may have frozen topics after its successor had thawed them.
+        frozen.removeIf(topic -> image.topic(topic)
+                .flatMap(found -> image.mirrors().readOnlyLink(found.id()))
+                .isEmpty());
+        if (!frozen.isEmpty()
+                && replacedAttempt != MirrorProgress.NO_ATTEMPT
+                && image.mirrors().progress(log.mirror()).attempt().isEmpty()) {
+            replacedAttempt = MirrorProgress.NO_ATTEMPT;
+            return ask(Phase.STORING, image);
+        }
+        return leaveToSuccessor();
+    }
+
+    private ChangeOverEffect thawed(ClusterImage image) {
+        return isStepStored ? ask(Phase.CLEARING, image) : end();
+    }
+
+    private ChangeOverEffect leaveToSuccessor() {
+        frozen.clear();
+        return end();
+    }
+
+    private ChangeOverEffect later(Phase next) {
+        if (cause.isPresent()) {
+            return end();
+        }
+        phase = next;
+        isAnswerDue = false;
+        return new ChangeOverEffect.Wait(RETRY_MS);
+    }
+
+    private ChangeOverEffect end() {
+        if (cause.isEmpty()) {
+            return new ChangeOverEffect.Succeed(new TreeSet<>(), List.of());
+        }
+        return new ChangeOverEffect.Fail(
+                frozen.isEmpty()
+                        ? cause.get()
+                        : cause.get()
+                                .and("These topics may still have read.only=true at the source: "
+                                        + Amount.some(List.copyOf(frozen))
+                                        + (log.isStored() ? ". The mirror keeps trying to remove it" : "")));
+    }
+}

@@ -1,0 +1,29 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.model.TopicPartition;
+
+/**
+ * What a partition's leader has reported on its copy.
+ *
+ * @param state one of the words below, as {@code mirror.proto} lists them
+ * @param endOffset the offset after the committed records; -1 if it is not known
+ */
+public record CopyReport(TopicPartition partition, String state, long endOffset, long lagMs, String note) {
+    public static final String MIRRORING = "mirroring";
+    public static final String WAITING = "waiting";
+
+    /** Nothing is appended, and all that was appended is committed. */
+    public static final String STOPPED = "stopped";
+
+    public static final String FAILED = "failed";
+    public static final String UNKNOWN = "unknown";
+
+    /** The partition with its state and its note, as part of a sentence. */
+    String described() {
+        return withNote(partition + " is " + state);
+    }
+
+    String withNote(String text) {
+        return note.isEmpty() ? text : text + ": " + note;
+    }
+}

@@ -1,0 +1,111 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.mirror.ChangeOverEvent;
+import io.lograft.broker.mirror.ChangeOverEvent.Access;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.service.LinkSettings;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Reads where some topics of a source end, and reads or changes whether they are read-only. For the source's thread. */
+record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topics) {
+    private static final String READ_ONLY = SettingTable.READ_ONLY.topicKey();
+
+    CompletableFuture<ChangeOverEvent.EndsRead> ends() {
+        // In this order, a transaction that begins in between shows as open.
+        return view().thenCompose(view -> offsets(view, SourceCluster.Edge.LAST_STABLE_OFFSET)
+                .thenCompose(stable -> offsets(view, SourceCluster.Edge.HIGH_WATERMARK)
+                        .thenApply(ends -> new ChangeOverEvent.EndsRead(stable, ends))));
+    }
+
+    /** Fails unless each partition has a leader in the view. */
+    CompletableFuture<SortedMap<TopicPartition, Long>> offsets(SourceView view, SourceCluster.Edge edge) {
+        Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
+        for (String topic : topics) {
+            int count = view.topics().containsKey(topic)
+                    ? view.topics().get(topic).leaders().size()
+                    : 1;
+            for (int number = 0; number < count; number++) {
+                TopicPartition partition = new TopicPartition(topic, number);
+                Optional<SourceView.Leader> leader = view.leader(partition);
+                if (leader.isEmpty()) {
+                    return CompletableFuture.failedFuture(MirrorException.ofSource(view.absence(partition)));
+                }
+                byLeader.computeIfAbsent(leader.get().broker(), first -> new ArrayList<>())
+                        .add(partition);
+            }
+        }
+        SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
+        return CompletableFuture.allOf(byLeader.entrySet().stream()
+                        .map(led -> source.offsets(led.getKey(), led.getValue(), edge)
+                                .thenAccept(found -> offsets.putAll(found)))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(done -> offsets);
+    }
+
+    CompletableFuture<ChangeOverEvent.AccessRead> access() {
+        return view().thenCompose(view -> source.settings(view.anyBroker(), topics)
+                .thenApply(settings -> {
+                    SortedMap<String, Access> access = new TreeMap<>();
+                    for (String topic : topics) {
+                        boolean exists = view.topics().containsKey(topic)
+                                || view.refusals().containsKey(topic);
+                        access.put(topic, exists ? access(settings.get(topic)) : Access.NOT_SETTABLE);
+                    }
+                    return new ChangeOverEvent.AccessRead(access);
+                }));
+    }
+
+    private static Access access(SourceCluster.Settings settings) {
+        if (!settings.refusal().isEmpty()) {
+            return Access.UNKNOWN;
+        }
+        boolean isMirrored = LinkSettings.parse(TopicLink.Origin.NO_ID, settings.values())
+                .filter(TopicLink::isReadOnly)
+                .isPresent();
+        if (isMirrored || !settings.values().containsKey(READ_ONLY)) {
+            return Access.NOT_SETTABLE;
+        }
+        return Boolean.parseBoolean(settings.values().get(READ_ONLY)) ? Access.READ_ONLY : Access.WRITABLE;
+    }
+
+    /** Changes one topic after the other, as long as that is still wanted. */
+    CompletableFuture<ChangeOverEvent.Altered> setReadOnly(boolean isReadOnly, BooleanSupplier isWanted) {
+        Optional<String> value = isReadOnly ? Optional.of("true") : Optional.empty();
+        SortedMap<String, String> refusals = new TreeMap<>();
+        return view().thenCompose(view -> {
+                    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+                    for (String topic : topics) {
+                        done = done.thenCompose(before -> isWanted.getAsBoolean()
+                                        ? source.alter(view.anyBroker(), topic, READ_ONLY, value)
+                                        : CompletableFuture.failedFuture(
+                                                MirrorException.ofSource("another command has taken over")))
+                                .exceptionally(failure -> {
+                                    refusals.put(
+                                            topic, MirrorException.of(failure).getMessage());
+                                    return null;
+                                });
+                    }
+                    return done;
+                })
+                .thenApply(done -> new ChangeOverEvent.Altered(refusals));
+    }
+
+    /** Fails if another cluster answers at the source's address. */
+    private CompletableFuture<SourceView> view() {
+        return source.view(topics).thenApply(view -> view.checkedFor(mirror));
+    }
+}

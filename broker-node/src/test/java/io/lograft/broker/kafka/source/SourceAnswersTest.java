@@ -1,0 +1,44 @@
+package io.lograft.broker.kafka.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.junit.jupiter.api.Test;
+
+/** What the answers of a source mean for a mirror. */
+final class SourceAnswersTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    @Test
+    void anEmptyAnswerWithAThrottleTimeIsNoTrouble() {
+        assertThat(answer(new FetchResponseData().setThrottleTimeMs(800))).isInstanceOf(SourceAnswer.Throttled.class);
+        assertThat(answer(new FetchResponseData())).isInstanceOf(SourceAnswer.Unavailable.class);
+    }
+
+    @Test
+    void aGroupThatMayNotBeDescribedDoesNotStopTheOthers() {
+        assertThat(group(Errors.GROUP_AUTHORIZATION_FAILED).kind()).isEqualTo(SourceCluster.GroupState.Kind.FORBIDDEN);
+        assertThatThrownBy(() -> group(Errors.NOT_COORDINATOR)).hasMessageContaining("NOT_COORDINATOR");
+    }
+
+    private static SourceAnswer answer(FetchResponseData response) {
+        return new SourceFetch(List.of(new SourceCluster.Read(ORDERS, new TopicId(1, 1), 0, 0, -1)), 0, 1_000)
+                .answers(FetchResponse.of(response))
+                .get(ORDERS);
+    }
+
+    private static SourceCluster.GroupState group(Errors error) {
+        return SourceGroups.state(
+                new ListedGroup().setGroupId("secret"), new OffsetFetchResponseGroup().setErrorCode(error.code()));
+    }
+}

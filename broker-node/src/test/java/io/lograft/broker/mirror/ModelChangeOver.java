@@ -1,0 +1,238 @@
+package io.lograft.broker.mirror;
+
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.mirror.ChangeOverEvent.Access;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** A mirror of the topics "a" and "b", on the real rules of the metadata, with a source and leaders in memory. */
+final class ModelChangeOver {
+    static final String MIRROR = "old";
+    static final List<String> TOPICS = List.of("a", "b");
+    static final long END = 7;
+    private static final int STEPS_MAX = 2_000;
+
+    /** The source's topics that are read-only. */
+    final SortedSet<String> frozen = new TreeSet<>();
+
+    final List<String> copied = new ArrayList<>(TOPICS);
+    final SortedMap<String, String> skipped = new TreeMap<>();
+    boolean isTransactionOpen;
+    boolean isSourceDown;
+    boolean isQuorumDown;
+    boolean mayAlter = true;
+    long sourceEnd = END;
+
+    private final FuzzedMetadata metadata = new FuzzedMetadata();
+    private long nowMs;
+    private long lastId;
+
+    ModelChangeOver(int metadataVersion) {
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(metadataVersion))
+                .join();
+        change(new MirrorChange.Define(new Mirror(
+                MIRROR,
+                new Mirror.Source("source:9092", "", "source"),
+                Mirror.Selection.ALL,
+                0,
+                false,
+                Mirror.State.RUNNING)));
+        for (String name : TOPICS) {
+            TopicId id = new TopicId(1, name.charAt(0));
+            change(new MirrorChange.LinkNew(
+                    TopicLink.of(id, MIRROR, new TopicLink.Origin(id, List.of("source"))),
+                    new MetadataCommand.CreateTopic(
+                            id, name, 1, 2, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false)));
+        }
+    }
+
+    /** One run of a core, which a test can leave at any step, as a broker that dies does. */
+    final class Run {
+        private final ChangeOverCore core;
+        private ChangeOverEffect effect;
+
+        private Run(ChangeOverCore core) {
+            this.core = core;
+            on(new ChangeOverEvent.Done());
+        }
+
+        void on(ChangeOverEvent event) {
+            effect = core.on(event, image(), nowMs);
+        }
+
+        /** Carries out the next effect, and does not tell the core. */
+        ChangeOverEvent act() {
+            ChangeOverEvent event = carryOut(effect);
+            metadata.check();
+            return event;
+        }
+
+        boolean isOver() {
+            return effect instanceof ChangeOverEffect.Succeed || effect instanceof ChangeOverEffect.Fail;
+        }
+
+        /** Stops before the first such effect. */
+        Run until(Predicate<ChangeOverEffect> isNext) {
+            for (int step = 0; !isNext.test(effect); step++) {
+                if (step > STEPS_MAX) {
+                    throw new AssertionError("the run does not end");
+                }
+                on(act());
+            }
+            return this;
+        }
+
+        List<String> notes() {
+            until(any -> isOver());
+            if (effect instanceof ChangeOverEffect.Fail(MirrorException cause)) {
+                throw cause;
+            }
+            return ((ChangeOverEffect.Succeed) effect).notes();
+        }
+
+        MirrorException failure() {
+            until(any -> isOver());
+            return ((ChangeOverEffect.Fail) effect).cause();
+        }
+    }
+
+    Run promote(String... topics) {
+        return run(false, topics);
+    }
+
+    Run failOver(String... topics) {
+        return run(true, topics);
+    }
+
+    private Run run(boolean isFailover, String... topics) {
+        ChangeOver.Request request = new ChangeOver.Request(MIRROR, List.of(topics), isFailover, nowMs + 10_000);
+        return new Run(new ChangeOver(request, image(), ++lastId, FuzzedBroker.SELF));
+    }
+
+    Run undo() {
+        return new Run(ChangeOverUndo.ofAbandoned(progress(), ++lastId, FuzzedBroker.OTHER));
+    }
+
+    /** What the cluster does by itself after a broker has died. */
+    void recover() {
+        if (progress().attempt().isPresent()) {
+            var unused = undo().notes();
+        }
+    }
+
+    private ChangeOverEvent carryOut(ChangeOverEffect effect) {
+        return switch (effect) {
+            case ChangeOverEffect.Wait(long ms) -> {
+                nowMs += ms;
+                yield new ChangeOverEvent.Done();
+            }
+            case ChangeOverEffect.Submit submit -> submit(submit.changes());
+            case ChangeOverEffect.Survey survey ->
+                new ChangeOverEvent.Surveyed(TOPICS.stream().map(this::report).toList(), true);
+            case ChangeOverEffect.Succeed over -> throw new AssertionError(over);
+            case ChangeOverEffect.Fail over -> throw new AssertionError(over);
+            case ChangeOverEffect any
+            when isSourceDown -> new ChangeOverEvent.Failed(MirrorException.ofSource("the source is down"));
+            case ChangeOverEffect.SyncTopics sync ->
+                new ChangeOverEvent.TopicsSynced(
+                        copied.stream()
+                                .filter(name ->
+                                        !TOPICS.contains(name) || link(name).isReadOnly())
+                                .toList(),
+                        skipped,
+                        List.of());
+            case ChangeOverEffect.CopyOffsets copy -> new ChangeOverEvent.OffsetsCopied(Optional.empty(), List.of());
+            case ChangeOverEffect.ReadAccess read -> {
+                SortedMap<String, Access> access = new TreeMap<>();
+                read.topics()
+                        .forEach(topic ->
+                                access.put(topic, frozen.contains(topic) ? Access.READ_ONLY : Access.WRITABLE));
+                yield new ChangeOverEvent.AccessRead(access);
+            }
+            case ChangeOverEffect.SetReadOnly set -> alter(set);
+            case ChangeOverEffect.ReadEnds read ->
+                new ChangeOverEvent.EndsRead(
+                        ends(read.topics(), isTransactionOpen ? 0 : sourceEnd), ends(read.topics(), sourceEnd));
+        };
+    }
+
+    private ChangeOverEvent alter(ChangeOverEffect.SetReadOnly set) {
+        SortedMap<String, String> refusals = new TreeMap<>();
+        if (!mayAlter) {
+            set.topics().forEach(topic -> refusals.put(topic, "no right to alter " + topic));
+        } else if (set.isReadOnly()) {
+            frozen.addAll(set.topics());
+        } else {
+            frozen.removeAll(set.topics());
+        }
+        return new ChangeOverEvent.Altered(refusals);
+    }
+
+    private ChangeOverEvent submit(List<MirrorChange> changes) {
+        for (MirrorChange change : changes) {
+            CommandReply reply =
+                    isQuorumDown ? CommandReply.refused(ErrorCode.OUTCOME_UNKNOWN, "no controller") : change(change);
+            if (!reply.isOk()) {
+                return new ChangeOverEvent.Failed(MirrorException.of(reply));
+            }
+        }
+        return new ChangeOverEvent.Done();
+    }
+
+    CommandReply change(MirrorChange change) {
+        MetadataCommand command = new MetadataCommand.AlterMirror(change);
+        if (command.neededVersion() > image().metadataVersion()) {
+            throw new AssertionError(change + " needs a later metadata version");
+        }
+        return metadata.submit(command).join();
+    }
+
+    private CopyReport report(String topic) {
+        String state = link(topic).state() == TopicLink.State.MIRRORING ? CopyReport.MIRRORING : CopyReport.STOPPED;
+        return new CopyReport(new TopicPartition(topic, 0), state, END, 0, "");
+    }
+
+    private static SortedMap<TopicPartition, Long> ends(SortedSet<String> topics, long end) {
+        SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+        topics.forEach(topic -> ends.put(new TopicPartition(topic, 0), end));
+        return ends;
+    }
+
+    ClusterImage image() {
+        return metadata.image();
+    }
+
+    MirrorProgress progress() {
+        return image().mirrors().progress(MIRROR);
+    }
+
+    TopicLink link(String topic) {
+        return image().mirrors().link(image().topic(topic).orElseThrow().id()).orElseThrow();
+    }
+
+    List<TopicLink.State> states() {
+        return TOPICS.stream().map(topic -> link(topic).state()).toList();
+    }
+
+    Mirror.State mirrorState() {
+        return image().mirrors().named(MIRROR).orElseThrow().state();
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.metadata.command;
+
+import io.lograft.model.TopicId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What a mirror must remember if a broker dies. Stored from {@link MetadataVersion#STORED_PROCEDURES} on.
+ *
+ * @param attempt the promotion or failover that has neither completed nor been undone
+ * @param groupsAtRisk the groups that could skip records after a failover, each with the topics that it reads
+ */
+public record MirrorProgress(String mirror, Optional<Attempt> attempt, SortedMap<String, List<String>> groupsAtRisk) {
+    /** The id of no attempt. */
+    public static final long NO_ATTEMPT = 0;
+
+    public MirrorProgress {
+        groupsAtRisk = Collections.unmodifiableSortedMap(new TreeMap<>(groupsAtRisk));
+    }
+
+    /** An attempt only moves forward through these. A failover begins at {@code STOPPING}. */
+    public enum Step {
+        CATCHING_UP,
+        FREEZING,
+        STOPPING,
+        UNDOING
+    }
+
+    /**
+     * One run of a promotion or failover.
+     *
+     * @param id random, and never {@link #NO_ATTEMPT}. It fences the commands of an attempt that another has replaced
+     * @param broker the broker that runs it
+     * @param topics those that are to become writable
+     * @param frozen the source's topics on which this or an earlier attempt may have set {@code read.only}
+     */
+    public record Attempt(long id, int broker, Step step, List<TopicId> topics, SortedSet<String> frozen) {
+        public Attempt {
+            topics = List.copyOf(topics);
+            frozen = Collections.unmodifiableSortedSet(new TreeSet<>(frozen));
+        }
+    }
+
+    /** The progress of a mirror that has stored none. */
+    public static MirrorProgress none(String mirror) {
+        return new MirrorProgress(mirror, Optional.empty(), new TreeMap<>());
+    }
+
+    public long attemptId() {
+        return attempt.map(Attempt::id).orElse(NO_ATTEMPT);
+    }
+
+    /** The source's topics that an unfinished promotion may have left read-only. */
+    public SortedSet<String> frozen() {
+        return attempt.map(Attempt::frozen).orElse(Collections.emptySortedSet());
+    }
+
+    public MirrorProgress with(Optional<Attempt> other) {
+        return new MirrorProgress(mirror, other, groupsAtRisk);
+    }
+}

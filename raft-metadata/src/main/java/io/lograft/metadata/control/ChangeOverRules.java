@@ -1,0 +1,133 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.MirrorProgress.Attempt;
+import io.lograft.metadata.command.MirrorProgress.Step;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides the steps of a mirror's promotion or failover. Each step is one entry of the log, together with the links that
+ * it changes. So either all topics of an attempt become writable, or none does.
+ */
+final class ChangeOverRules {
+    private static final Decision NOTHING_TO_DO = new Decision(List.of(), CommandReply.OK);
+
+    private ChangeOverRules() {}
+
+    static Decision decide(ClusterImage image, Mirror mirror, MirrorChange.OfProgress change) {
+        MirrorProgress progress = image.mirrors().progress(mirror.name());
+        return switch (change) {
+            case MirrorChange.TakeStep step -> takeStep(image, progress, step);
+            case MirrorChange.Complete complete -> complete(image, mirror, progress, complete);
+            case MirrorChange.Undone undone ->
+                progress.attemptId() == undone.attempt() ? store(progress.with(Optional.empty())) : NOTHING_TO_DO;
+            case MirrorChange.NameGroupsAtRisk named ->
+                mirror.state() == Mirror.State.ENDED
+                        ? NOTHING_TO_DO
+                        : store(new MirrorProgress(mirror.name(), progress.attempt(), named.groups()));
+        };
+    }
+
+    private static Decision takeStep(ClusterImage image, MirrorProgress progress, MirrorChange.TakeStep change) {
+        Attempt next = change.attempt();
+        if (progress.attemptId() == next.id()) {
+            if (progress.attempt().orElseThrow().step().compareTo(next.step()) > 0) {
+                return NOTHING_TO_DO;
+            }
+        } else if (progress.attemptId() != change.replacedAttempt()) {
+            return replaced(progress);
+        }
+        // The broker may not have seen the last step of the attempt that it replaces.
+        SortedSet<String> frozen = new TreeSet<>(progress.frozen());
+        frozen.addAll(next.frozen());
+        List<MetadataRecord> records = new ArrayList<>();
+        records.add(new MetadataRecord.MirrorProgressRecord(
+                progress.with(Optional.of(new Attempt(next.id(), next.broker(), next.step(), next.topics(), frozen)))));
+        Set<TopicId> stopping = next.step() == Step.STOPPING ? new HashSet<>(next.topics()) : Set.of();
+        for (TopicLink link : image.mirrors().linksOf(progress.mirror())) {
+            TopicLink.State state =
+                    stopping.contains(link.topic()) ? TopicLink.State.STOPPING : TopicLink.State.MIRRORING;
+            if (link.isReadOnly() && link.state() != state) {
+                records.add(new MetadataRecord.LinkRecord(link.in(state, List.of())));
+            }
+        }
+        return new Decision(records, CommandReply.OK);
+    }
+
+    private static Decision complete(
+            ClusterImage image, Mirror mirror, MirrorProgress progress, MirrorChange.Complete change) {
+        Optional<Attempt> attempt =
+                progress.attempt().filter(own -> own.id() == change.attempt() && own.step() == Step.STOPPING);
+        if (attempt.isEmpty()) {
+            return isComplete(image, mirror, change) ? NOTHING_TO_DO : replaced(progress);
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        SortedSet<String> stillFrozen = new TreeSet<>(progress.frozen());
+        for (Map.Entry<TopicId, List<Long>> topic : change.endOffsets().entrySet()) {
+            Decision advanced = MirrorRules.decide(
+                    image, new MirrorChange.Advance(topic.getKey(), change.state(), topic.getValue()));
+            if (!advanced.reply().isOk()) {
+                return advanced;
+            }
+            records.addAll(advanced.records());
+            stillFrozen.remove(image.topic(topic.getKey()).orElseThrow().name());
+        }
+        MirrorProgress after = progress.with(Optional.empty());
+        if (change.endsMirror()) {
+            Decision ended = MirrorRules.decide(
+                    image.apply(image.index() + 1, records),
+                    new MirrorChange.Switch(mirror.name(), Mirror.State.ENDED));
+            if (!ended.reply().isOk()) {
+                return ended;
+            }
+            records.addAll(ended.records());
+            if (change.state() == TopicLink.State.PROMOTED
+                    && !change.endOffsets().isEmpty()) {
+                after = new MirrorProgress(mirror.name(), Optional.empty(), new TreeMap<>());
+            }
+        } else if (!stillFrozen.isEmpty()) {
+            // An earlier attempt has frozen topics that stay mirrored.
+            after = progress.with(Optional.of(
+                    new Attempt(change.attempt(), attempt.get().broker(), Step.UNDOING, List.of(), stillFrozen)));
+        }
+        records.add(new MetadataRecord.MirrorProgressRecord(after));
+        return new Decision(records, CommandReply.OK);
+    }
+
+    /** True for a command that is repeated because its answer was lost. */
+    private static boolean isComplete(ClusterImage image, Mirror mirror, MirrorChange.Complete change) {
+        return (!change.endsMirror() || mirror.state() == Mirror.State.ENDED)
+                && change.endOffsets().entrySet().stream()
+                        .allMatch(topic -> image.mirrors()
+                                .link(topic.getKey())
+                                .filter(link -> link.state() == change.state()
+                                        && link.endOffsets().equals(topic.getValue()))
+                                .isPresent());
+    }
+
+    private static Decision replaced(MirrorProgress progress) {
+        return Decision.refused(
+                ErrorCode.UNSAFE_CHANGE,
+                "another promotion or failover of mirror " + progress.mirror() + " has taken over");
+    }
+
+    private static Decision store(MirrorProgress progress) {
+        return new Decision(List.of(new MetadataRecord.MirrorProgressRecord(progress)), CommandReply.OK);
+    }
+}

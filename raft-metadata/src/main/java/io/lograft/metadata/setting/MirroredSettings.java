@@ -1,0 +1,29 @@
+package io.lograft.metadata.setting;
+
+import java.util.Set;
+
+/**
+ * Says which settings of a topic a mirror takes from its source: those about its records. Those about replicas, disks and
+ * remote storage belong to each cluster.
+ */
+public final class MirroredSettings {
+    private static final Set<SettingSection> SECTIONS =
+            Set.of(SettingSection.STORAGE, SettingSection.RETENTION, SettingSection.RECORDS);
+
+    private MirroredSettings() {}
+
+    public static boolean isCopied(String key) {
+        Setting<?> setting = SettingTable.ofTopics().get(key);
+        // Without its opt-in, the copy of a dead-letter topic would refuse its queue after a promotion.
+        return setting != null
+                && (SECTIONS.contains(setting.section()) || key.equals(SettingTable.TAKES_DEAD_LETTERS.topicKey()))
+                && !key.equals(SettingTable.FLUSH_MODE.topicKey());
+    }
+
+    /** True for a setting that each cluster chooses for itself, and that outlasts a change-over. */
+    public static boolean isOfCluster(String key) {
+        return SettingTable.ofTopics().containsKey(key)
+                && !isCopied(key)
+                && !key.equals(SettingTable.READ_ONLY.topicKey());
+    }
+}
