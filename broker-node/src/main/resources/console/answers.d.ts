@@ -272,7 +272,7 @@ interface Answers {
   "create-topic": object;
   "configure-topic": object;
   "grow-topic": object;
-  "restore-topic": object;
+  "restore-topic": { warnings: string[] };
   "delete-topic": object;
   "delete-offsets": object;
   "delete-group": object;

@@ -31,11 +31,15 @@ export const restoreTopic = (topic, id, denial) => ({
   label: "Restore",
   title: `Restore topic ${topic}`,
   denial,
-  fields: () => [el("p", {}, "It gets back its settings, its uploaded records and the offsets of its groups.")],
-  run: async () => {
-    await ask("restore-topic", { topic, id }, "POST");
-    location.hash = address("topic", { topic });
-    return `Topic ${topic} is restored.`;
+  fields: () => [
+    el("p", {}, "It gets back its settings, its uploaded records and the offsets of its groups."),
+    field("New name, if another topic has this one now", "as", {}, "text", topic),
+  ],
+  run: async (values) => {
+    const name = values.as || topic;
+    const { warnings } = await ask("restore-topic", { topic, id, as: name }, "POST");
+    location.hash = address("topic", { topic: name });
+    return [`Topic ${name} is restored.`, ...warnings].join(" ");
   },
 });
 

@@ -244,6 +244,7 @@ final class BrokerArchitectureTest {
             ROOT + "service",
             "io.lograft.access",
             METADATA,
+            RECORD,
             WIRE,
             MESSAGES,
             GRPC,

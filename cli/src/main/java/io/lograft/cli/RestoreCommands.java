@@ -1,6 +1,7 @@
 package io.lograft.cli;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.RiskWords;
 import io.lograft.client.Lograft;
 import io.lograft.client.RestoreAdmin;
 import io.lograft.client.RestoreAdmin.BackupContents;
@@ -10,14 +11,20 @@ import io.lograft.model.Amount;
 import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verbs that bring a deleted topic or a lost cluster back from remote storage. */
 final class RestoreCommands {
+    private static final String REUSED_OFFSETS =
+            "the offsets after each end are used again, so a named producer that takes"
+                    + " its sequences from them needs a new name";
+
     private RestoreCommands() {}
 
     /** {@code topic restore}. */
@@ -31,7 +38,8 @@ final class RestoreCommands {
                 "",
                 "Examples:",
                 "  lograft storage status",
-                "  lograft topic restore orders"
+                "  lograft topic restore orders",
+                "  lograft topic restore orders --as orders-before"
             })
     static final class RestoreTopic extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
@@ -43,17 +51,31 @@ final class RestoreCommands {
                 description = "Which one to restore, if several deleted topics have the name.")
         private String id;
 
+        @Option(
+                names = "--as",
+                paramLabel = "NEW",
+                description = "Restore it under this name, for example if another topic has its name now.")
+        private String newName;
+
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             if (id != null && !id.matches("\\p{XDigit}{32}")) {
                 throw wrongUsage("--id takes 32 hexadecimal digits, as \"storage status\" shows them");
             }
-            RestoreAdmin restores = cluster.admin().restores();
-            RestoredTopic topic =
-                    id == null ? restores.restoreTopic(name) : restores.restoreTopic(name, TopicId.parse(id));
-            return Result.of(json(topic), out -> {
-                out.println("restored topic " + topic.name());
+            RestoreAdmin.RestoredTopicReport report = cluster.admin()
+                    .restores()
+                    .restoreTopicAs(
+                            name, Optional.ofNullable(id).map(TopicId::parse), newName == null ? name : newName);
+            RestoredTopic topic = report.topic();
+            Map<String, Object> json = new LinkedHashMap<>(json(topic));
+            json.put("groupsAtRisk", RiskWords.json(report.groupsAtRisk()));
+            json.put("notes", report.notes());
+            return Result.of(json, out -> {
+                out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 out.print(table(List.of(topic)));
+                report.notes().forEach(note -> out.println("note: " + note));
+                out.println("note: " + REUSED_OFFSETS);
+                RiskWords.lines(report.groupsAtRisk()).forEach(out::println);
             });
         }
     }
@@ -65,7 +87,7 @@ final class RestoreCommands {
                     "Fill an empty cluster with the topics, users and offsets that another one has backed up in remote storage.",
             footer = {
                 "",
-                "Keep all clients stopped until it has finished. After an interruption, run it again.",
+                "Keep all clients stopped until it has finished. After an interruption, run it again to see its outcome.",
                 "",
                 "Examples:",
                 "  lograft cluster restore --from s3://backups/shop",
@@ -97,14 +119,23 @@ final class RestoreCommands {
                             url, takesOver ? RestoreAdmin.SourceObjects.TAKE_OVER : RestoreAdmin.SourceObjects.KEEP)
                     : restores.planClusterRestore(url);
             Map<String, Object> json = Json.object(
-                    "executed", isMeant,
-                    "sourceClusterId", restored.sourceClusterId(),
-                    "takenOver", restored.isTakenOver(),
-                    "backup", restored.contents().map(RestoreCommands::json).orElse(null),
-                    "notes", restored.notes());
+                    "executed",
+                    isMeant,
+                    "sourceClusterId",
+                    restored.sourceClusterId(),
+                    "takenOver",
+                    restored.isTakenOver(),
+                    "backup",
+                    restored.contents().map(RestoreCommands::json).orElse(null),
+                    "notes",
+                    restored.notes(),
+                    "groupsAtRisk",
+                    RiskWords.json(restored.groupsAtRisk()));
             return Result.of(json, out -> {
                 restored.contents().ifPresent(contents -> print(restored.sourceClusterId(), contents, out));
                 restored.notes().forEach(note -> out.println("note: " + note));
+                restored.contents().ifPresent(contents -> out.println("note: " + REUSED_OFFSETS));
+                RiskWords.lines(restored.groupsAtRisk()).forEach(out::println);
                 out.println(outcome(restored));
             });
         }

@@ -1,16 +1,23 @@
 package io.lograft.client;
 
 import com.google.protobuf.ByteString;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.RestorableTopic;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.proto.v1.RestoreServiceGrpc;
 import io.lograft.proto.v1.RestoreTopicRequest;
+import io.lograft.proto.v1.RestoreTopicResponse;
 import io.lograft.wire.WireBytes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,6 +34,8 @@ import java.util.Optional;
 public final class RestoreAdmin {
     /** The broker lists all keys of the source, which may be millions. */
     private static final Duration CLUSTER_TIME = Duration.ofHours(1);
+
+    private static final int NEW_NAMES_FROM_VERSION = 6;
 
     private final AdminCalls calls;
 
@@ -78,7 +87,32 @@ public final class RestoreAdmin {
      * @param notes sentences about what does not come back as it was
      */
     public record RestoredCluster(
-            String sourceClusterId, boolean isTakenOver, Optional<BackupContents> contents, List<String> notes) {}
+            String sourceClusterId,
+            boolean isTakenOver,
+            Optional<BackupContents> contents,
+            List<String> notes,
+            List<GroupAtRisk> groupsAtRisk) {
+        public RestoredCluster(
+                String sourceClusterId, boolean isTakenOver, Optional<BackupContents> contents, List<String> notes) {
+            this(sourceClusterId, isTakenOver, contents, notes, List.of());
+        }
+    }
+
+    /**
+     * A consumer group or a queue that may have passed records whose output a restore does not bring back. Unless you
+     * rewind it, it never writes that output again.
+     *
+     * @param rewindTo offsets that agree with the restored output. If it is empty, none are known, and the group has to
+     *     go back to its earliest records
+     */
+    public record GroupAtRisk(String name, boolean isQueue, String reason, Map<TopicPartition, Long> rewindTo) {}
+
+    /**
+     * The outcome of a topic's restore.
+     *
+     * @param notes sentences for the operator
+     */
+    public record RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {}
 
     RestoreAdmin(AdminCalls calls) {
         this.calls = calls;
@@ -89,19 +123,58 @@ public final class RestoreAdmin {
      * UNKNOWN_TOPIC, with TOPIC_ALREADY_EXISTS, or with RESTORE_FAILED if it is too late or the name is ambiguous.
      */
     public RestoredTopic restoreTopic(String name) {
-        return restoreTopic(name, ByteString.EMPTY);
+        return restoreTopicAs(name, Optional.empty(), name).topic();
     }
 
     /** The same for one of several deleted topics of that name, which {@link StorageStatus} lists. A repeated call changes nothing. */
     public RestoredTopic restoreTopic(String name, TopicId id) {
-        return restoreTopic(name, WireBytes.topicId(id));
+        return restoreTopicAs(name, Optional.of(id), name).topic();
     }
 
-    private RestoredTopic restoreTopic(String name, ByteString id) {
-        RestoreTopicRequest request =
-                RestoreTopicRequest.newBuilder().setName(name).setTopicId(id).build();
-        return topic(
-                calls.ask(RestoreServiceGrpc.getRestoreTopicMethod(), request).getTopic());
+    /**
+     * Restores a deleted topic under a name of your choice, which may be the one that it had. Its groups and queues keep
+     * their offsets under the new name. A new name needs metadata version 6, and the rights to read the old topic and to
+     * write to the new one.
+     *
+     * @param id needed if several deleted topics have the name
+     */
+    public RestoredTopicReport restoreTopicAs(String name, Optional<TopicId> id, String newName) {
+        RestoreTopicRequest.Builder request = RestoreTopicRequest.newBuilder()
+                .setName(name)
+                .setTopicId(id.map(WireBytes::topicId).orElse(ByteString.EMPTY));
+        if (!newName.equals(name)) {
+            requireNewNames(newName);
+            request.setNewName(newName);
+        }
+        RestoreTopicResponse answer = calls.ask(RestoreServiceGrpc.getRestoreTopicMethod(), request.build());
+        return new RestoredTopicReport(
+                topic(answer.getTopic()), groups(answer.getGroupsAtRiskList()), List.copyOf(answer.getNotesList()));
+    }
+
+    /** An older broker would ignore the new name, and any broker an empty one. */
+    private void requireNewNames(String newName) {
+        if (newName.isEmpty()) {
+            throw new LograftException(ErrorCode.INVALID_TOPIC_NAME, "the new name of the topic is empty");
+        }
+        int version = AdminCalls.join(new BrokerCalls(calls).describeCluster()).metadataVersion();
+        if (version < NEW_NAMES_FROM_VERSION) {
+            throw new LograftException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "a topic can be restored under a new name from metadata version " + NEW_NAMES_FROM_VERSION
+                            + " on, and this cluster has " + version + "; run: lograft metadata upgrade");
+        }
+    }
+
+    private static List<GroupAtRisk> groups(List<io.lograft.proto.v1.GroupAtRisk> atRisk) {
+        List<GroupAtRisk> groups = new ArrayList<>();
+        for (var group : atRisk) {
+            Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+            group.getRewindToList()
+                    .forEach(to -> offsets.put(new TopicPartition(to.getTopic(), to.getPartition()), to.getOffset()));
+            groups.add(new GroupAtRisk(
+                    group.getName(), group.getIsQueue(), group.getReason(), Collections.unmodifiableMap(offsets)));
+        }
+        return List.copyOf(groups);
     }
 
     /** Says what {@link #restoreCluster} would bring back, and changes nothing. */
@@ -132,7 +205,8 @@ public final class RestoreAdmin {
                         answer.getSourceClusterId(),
                         answer.getIsTakenOver(),
                         answer.getWasComplete() ? Optional.empty() : Optional.of(contents(answer)),
-                        List.copyOf(answer.getNotesList()))));
+                        List.copyOf(answer.getNotesList()),
+                        groups(answer.getGroupsAtRiskList()))));
     }
 
     private static BackupContents contents(RestoreClusterResponse answer) {

@@ -3,7 +3,7 @@ package io.lograft.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.client.Credentials;
@@ -14,6 +14,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.client.StorageStatus;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.MetadataBackup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -59,7 +60,7 @@ class ClusterRestoreTest {
                         "log.retention.check.interval.ms=1000",
                         "offsets.topic.num.partitions=1",
                         "share.coordinator.state.topic.num.partitions=1"));
-        operator.sees("cluster describe", "metadata version 5");
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         operator.runs("topic create orders -p 2 -r 3 -c local.retention.bytes=1 -c segment.bytes=16384" + UPLOADS);
     }
 
@@ -128,7 +129,7 @@ class ClusterRestoreTest {
             ClusterProcesses.deleteTree(brokers.metadataDirectory(id));
         }
         brokers.restart(brokers.ids());
-        operator.sees("cluster describe", "metadata version 5");
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
     }
 
     private void restoreCluster() {
@@ -248,10 +249,13 @@ class ClusterRestoreTest {
                                 .image()
                                 .topic("last")
                                 .isPresent()
-                        && SavedOffset.decode("groups", newest(bucket, BackupKeys.GROUPS.prefix(id)))
+                        && OffsetsBackup.decode("groups", newest(bucket, BackupKeys.GROUPS.prefix(id)))
+                                        .offsets()
                                         .size()
                                 == 2
-                        && SavedOffset.decode("queues", newest(bucket, BackupKeys.QUEUES.prefix(id))).stream()
+                        && OffsetsBackup.decode("queues", newest(bucket, BackupKeys.QUEUES.prefix(id)))
+                                .offsets()
+                                .stream()
                                 .allMatch(saved -> saved.offset() == 70);
             });
         }

@@ -1,6 +1,9 @@
 package io.lograft.broker.app;
 
 import io.grpc.BindableService;
+import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.operations.LeaderQuestions;
+import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteConfig;
 import io.lograft.broker.app.remote.RemoteStorage;
@@ -8,15 +11,10 @@ import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.ThreadSource;
-import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
-import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
-import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.OffsetDelivery;
@@ -25,22 +23,22 @@ import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.service.AccessChanges;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Joins a broker's backups and restores to its other parts. It starts no thread until one of them has work. */
 record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStorage remote, ThreadSource threads) {
-    private static final int READ_THREADS = 8;
     private static final int BACKUP_THREADS = 2;
-    private static final long SWEEP_LOOK_MS = 5_000;
+    private static final long LOOK_MS = 5_000;
 
     /** Runs them if the broker has a store. */
     Backups startBackups(BrokerMetrics metrics) {
         RemoteConfig config = parts.config().remote();
         Executor writers = threads.workers("backup", BACKUP_THREADS);
+        LeaderQuestions leaders = new LeaderQuestions(
+                shared.state(),
+                new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()),
+                new PeerCalls(parts.peers()::channelTo));
         Backups backups = new Backups(
                 new BackupContext(
                         parts.config().brokerId(),
@@ -48,7 +46,9 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
                         remote.callsOn(writers),
                         remote.loop(),
                         writers),
-                this::offsets);
+                new CoordinatedOffsets(
+                        parts.coordinators()::snapshots, shared.queues()::snapshots, parts.session()::image),
+                partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers));
         metrics.register(Metric.REMOTE_BACKUP_LAG, () -> backups.recency().overdueMs() / 1_000.0);
         if (config.url().isPresent()) {
             backups.start(config.backupInterval().toMillis());
@@ -59,23 +59,22 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
     BindableService service() {
         RemoteConfig config = parts.config().remote();
         EventLoop loop = remote.loop();
+        Executor work = threads.workers("restore", BucketReader.WIDTH);
         RestoreContext context = new RestoreContext(
                 parts.session()::image,
                 parts.session()::submit,
-                new BucketReader(remote.callsOn(Runnable::run), threads.workers("restore-read", READ_THREADS)),
-                loop.clock(),
+                BucketReader.patient(remote.callsOn(work), RestoreContext.pauses(loop, work)),
+                loop,
+                work,
                 new SecureRandom()::nextLong);
+        ClusterRestore cluster = new ClusterRestore(
+                context, config.url(), new OffsetDelivery(shared.shareGroups(), parts.peers()::channelTo, context));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
+            loop.scheduleEvery(
+                    LOOK_MS, () -> cluster.continueIfAbandoned(parts.config().brokerId()));
         }
-        return new RestoreServiceApi(
-                new TopicRestore(context),
-                new ClusterRestore(
-                        context,
-                        config.url(),
-                        new OffsetDelivery(shared.shareGroups(), parts.peers()::channelTo, loop)),
-                new AccessChanges(parts.session()::submit),
-                threads.workers("restore", 1));
+        return new RestoreServiceApi(new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit));
     }
 
     /** The source's backups stay at least until this cluster has saved its own offsets. */
@@ -83,41 +82,6 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
         long delayMs = Math.max(
                 config.deleteDelay().toMillis(), 2 * config.backupInterval().toMillis());
         TakenOverKeys keys = new TakenOverKeys(context, parts.config().brokerId(), delayMs);
-        Executor thread = threads.workers("take-over", 1);
-        remote.loop().scheduleEvery(SWEEP_LOOK_MS, () -> keys.sweepIfDue(thread));
-    }
-
-    private CompletableFuture<List<Backups.ShardOffsets>> offsets() {
-        return parts.coordinators()
-                .snapshots()
-                .thenCombine(
-                        shared.queues().snapshots(),
-                        (groups, queues) -> Stream.concat(
-                                        shards(BackupKeys.GROUPS, groups, NodeRestores::ofGroup),
-                                        shards(BackupKeys.QUEUES, queues, NodeRestores::ofQueue))
-                                .toList());
-    }
-
-    private static <T> Stream<Backups.ShardOffsets> shards(
-            BackupKeys kind, List<Snapshot<T>> snapshots, Function<T, Stream<SavedOffset>> offsets) {
-        return snapshots.stream()
-                .map(shard -> new Backups.ShardOffsets(
-                        kind,
-                        shard.partition(),
-                        shard.leaderEpoch(),
-                        shard.entries().stream().flatMap(offsets).toList()));
-    }
-
-    private static Stream<SavedOffset> ofGroup(GroupStanding group) {
-        return group.offsets().entrySet().stream()
-                .map(entry -> new SavedOffset(
-                        group.groupId(),
-                        entry.getKey(),
-                        entry.getValue().offset(),
-                        entry.getValue().metadata()));
-    }
-
-    private static Stream<SavedOffset> ofQueue(QueueStateShard.Start start) {
-        return Stream.of(SavedOffset.ofQueue(start.queue(), start.partition(), start.offset(), start.letterEpoch()));
+        remote.loop().scheduleEvery(LOOK_MS, keys::sweepIfDue);
     }
 }

@@ -148,6 +148,10 @@ public final class ReplicaFeed implements ImageListener {
             return;
         }
         ReplicaSpec spec = Configurations.spec(now, topic.get(), partition.get(), self, defaults);
+        if (told.containsKey(id) && !told.get(id).name().equals(spec.name())) {
+            // This broker has missed the deletion of a topic that is restored under another name.
+            remove(id);
+        }
         if (!spec.equals(told.put(id, spec))) {
             host.configure(spec, directory(partition.get()));
         }

@@ -1,12 +1,14 @@
 package io.lograft.broker.console;
 
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.RiskWords;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.RecordMetadata;
+import io.lograft.client.RestoreAdmin;
 import io.lograft.model.TopicId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -14,7 +16,9 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** The changes of topics, and the record that a user writes by hand. */
 record TopicActions(Visit visit) {
@@ -58,8 +62,17 @@ record TopicActions(Visit visit) {
 
     Map<String, Object> restore() {
         Query query = visit.query();
-        visit.admin().restores().restoreTopic(query.required("topic"), TopicId.parse(query.required("id")));
-        return Json.object();
+        String name = query.required("topic");
+        RestoreAdmin.RestoredTopicReport report = visit.admin()
+                .restores()
+                .restoreTopicAs(
+                        name,
+                        Optional.of(TopicId.parse(query.required("id"))),
+                        query.text("as").isEmpty() ? name : query.text("as"));
+        return Json.object(
+                "warnings",
+                Stream.concat(report.notes().stream(), RiskWords.lines(report.groupsAtRisk()).stream())
+                        .toList());
     }
 
     Map<String, Object> produce() {

@@ -145,7 +145,8 @@ final class CommitHandler {
                 offset.leaderEpoch(),
                 offset.metadata(),
                 context.wallMs(),
-                isUpgraded ? rules.retentionMs() : 0));
+                isUpgraded ? rules.retentionMs() : 0,
+                context.topics().leaderEpoch(offset.partition())));
     }
 
     private static Optional<GroupReply.Refused> checked(

@@ -11,10 +11,24 @@ import java.util.TreeMap;
  * @param leaderEpoch of the last record read, -1 where it is not known
  * @param metadata any text of the client
  * @param retentionMs how long after the commit the offset may expire; 0 for {@code offsets.retention.minutes}
+ * @param knownEpoch the partition's leader epoch as the coordinator knew it at the commit, -1 if that was not stored. It
+ *     tells whether the offset is older than a restore of its topic
  */
-public record CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs) {
+public record CommittedOffset(
+        long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs, int knownEpoch) {
+    public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs, long retentionMs) {
+        this(offset, leaderEpoch, metadata, committedAtMs, retentionMs, -1);
+    }
+
     public CommittedOffset(long offset, int leaderEpoch, String metadata, long committedAtMs) {
         this(offset, leaderEpoch, metadata, committedAtMs, 0);
+    }
+
+    /** The same commit, but not beyond an end, and as if it had been made in this leader epoch. */
+    CommittedOffset upTo(long endOffset, int epoch) {
+        return offset > endOffset
+                ? new CommittedOffset(endOffset, -1, metadata, committedAtMs, retentionMs, epoch)
+                : new CommittedOffset(offset, leaderEpoch, metadata, committedAtMs, retentionMs, epoch);
     }
 
     /** Leaves out the negative offsets, which only Kafka's protocol shows. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -90,19 +91,31 @@ final class CommittedOffsets {
         return records;
     }
 
-    /** The records that lower the offsets of deleted topics to where a restore continues, so no new record is skipped. */
+    /**
+     * The records that lower offsets to where a restored topic continues, so that no new record is skipped. They are
+     * lowered while the topic is deleted, or else by the first coordinator that sees it restored.
+     */
     List<GroupRecord> loweringOfDeleted(TopicCatalog topics) {
         List<GroupRecord> records = new ArrayList<>();
         for (String groupId : groups()) {
             kept(groupId).forEach((partition, kept) -> {
-                CommittedOffset was = kept.committed();
-                long end = topics.restorableEnd(partition).orElse(Long.MAX_VALUE);
-                if (was.offset() > end) {
-                    var lowered = new CommittedOffset(end, -1, was.metadata(), was.committedAtMs(), was.retentionMs());
-                    records.add(new Offset(groupId, partition, Optional.of(lowered)));
+                Offset stored = new Offset(groupId, partition, Optional.of(kept.committed()));
+                Offset lowered = lowered(stored, topics);
+                if (!lowered.equals(stored)) {
+                    records.add(lowered);
                 }
             });
         }
         return records;
+    }
+
+    static Offset lowered(Offset record, TopicCatalog topics) {
+        PartitionId partition = record.partition();
+        return new Offset(record.groupId(), partition, record.committed().map(was -> {
+            OptionalLong restoredEnd = topics.restoredEnd(partition, was.knownEpoch());
+            return restoredEnd.isPresent()
+                    ? was.upTo(restoredEnd.getAsLong(), topics.leaderEpoch(partition))
+                    : was.upTo(topics.restorableEnd(partition).orElse(Long.MAX_VALUE), was.knownEpoch());
+        }));
     }
 }

@@ -1,8 +1,12 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** A durable change of the groups of a shard. A later record with the same key replaces the earlier one. */
 public sealed interface GroupRecord {
@@ -51,6 +55,13 @@ public sealed interface GroupRecord {
 
     /** The number of the last transaction of a producer whose marker has reached the group; empty forgets it. */
     record TransactionEnded(String groupId, long producerId, Optional<Integer> number) implements GroupRecord {}
+
+    /** The topics that were written to in the transactions that committed the group's offsets; none removes the record. */
+    record Outputs(String groupId, SortedSet<TopicId> topics) implements GroupRecord {
+        public Outputs {
+            topics = Collections.unmodifiableSortedSet(new TreeSet<>(topics));
+        }
+    }
 
     /**
      * The group itself is no more, if it is of that kind; its members and offsets are removed by records of their own.

@@ -1,6 +1,7 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -166,8 +167,17 @@ public sealed interface GroupRequest {
         }
     }
 
-    /** A transaction's marker: its pending offsets are committed or dropped. It may be repeated, and may come late. */
-    record EndTransaction(String groupId, GroupTransaction transaction, boolean isCommit) implements GroupRequest {}
+    /**
+     * A transaction's marker: its pending offsets are committed or dropped. It may be repeated, and may come late.
+     *
+     * @param outputs the topics that the transaction wrote to, as far as its coordinator still knows them
+     */
+    record EndTransaction(String groupId, GroupTransaction transaction, boolean isCommit, Set<TopicId> outputs)
+            implements GroupRequest {
+        public EndTransaction(String groupId, GroupTransaction transaction, boolean isCommit) {
+            this(groupId, transaction, isCommit, Set.of());
+        }
+    }
 
     /** All offsets that the group has committed. Waits briefly for those that are pending in a transaction. */
     record FetchOffsets(String groupId) implements GroupRequest {}

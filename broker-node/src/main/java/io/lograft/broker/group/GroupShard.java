@@ -46,6 +46,7 @@ public final class GroupShard {
     private final CommittedOffsets offsets = new CommittedOffsets();
     private final PendingOffsets pending = new PendingOffsets();
     private final TransactionMarkers markers = new TransactionMarkers(pending);
+    private final OutputTopics outputs = new OutputTopics();
     private final HeldRequests held = new HeldRequests(pending);
     private final GroupExpiry expiry;
     private final GroupMigration migration;
@@ -89,6 +90,7 @@ public final class GroupShard {
                         removed.groupId(), (id, group) -> group.kind() == removed.kind() ? null : group);
             case Offset offset -> offsets.replay(offset, decidedMs);
             case GroupRecord.PendingOffset offset -> pending.replay(offset, decidedMs);
+            case GroupRecord.Outputs written -> outputs.replay(written);
             case GroupRecord.TransactionEnded marker -> markers.replay(marker, decidedMs);
         }
     }
@@ -217,8 +219,15 @@ public final class GroupShard {
                         ErrorCode.COORDINATOR_NOT_AVAILABLE, InternalTopic.TRANSACTIONS.refusalBeforeUpgrade());
     }
 
+    /** The outputs come first, so that no offset is ever stored without them. */
     private GroupReply end(GroupRequest.EndTransaction marker, Turn turn) {
-        turn.append(markers.end(marker));
+        List<GroupRecord> records = markers.end(marker);
+        if (!records.isEmpty()) {
+            turn.append(outputs.addition(marker, topics));
+        }
+        turn.append(records.stream()
+                .map(record -> record instanceof Offset offset ? CommittedOffsets.lowered(offset, topics) : record)
+                .toList());
         return GroupReply.Done.INSTANCE;
     }
 
@@ -309,6 +318,7 @@ public final class GroupShard {
                     inTransaction(pending.of(groupId).findFirst().orElseThrow()));
         }
         turn.append(expiry.removal(groupId));
+        turn.append(outputs.removal(groupId::equals));
         return GroupReply.Done.INSTANCE;
     }
 
@@ -349,7 +359,7 @@ public final class GroupShard {
     /** The coordinator of a transaction has answered {@link GroupEffect.Resolve}: the transaction has ended. */
     public void resolved(GroupRequest.EndTransaction marker, Clocks now, List<GroupEffect> effects) {
         Turn turn = new Turn(now, effects);
-        turn.append(markers.end(marker));
+        end(marker, turn);
         releaseHeld(turn);
     }
 
@@ -407,6 +417,7 @@ public final class GroupShard {
             }
         }
         expiry.tick(now, turn);
+        turn.append(outputs.removal(groupId -> !offsets.hasAny(groupId) && !pending.hasAny(groupId)));
         List<GroupEffect.Resolve> questions = markers.tick(turn);
         effects.addAll(questions);
         releaseHeld(turn);
@@ -427,7 +438,8 @@ public final class GroupShard {
                 .map(group -> new GroupStanding(
                         group.groupId(),
                         group.members().size(),
-                        CommittedOffset.positions(shownOffsets(group.groupId()))))
+                        CommittedOffset.positions(shownOffsets(group.groupId())),
+                        outputs.of(group.groupId())))
                 .toList();
     }
 

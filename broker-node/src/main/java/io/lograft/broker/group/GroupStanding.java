@@ -1,7 +1,14 @@
 package io.lograft.broker.group;
 
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.Map;
+import java.util.Set;
 
-/** How many members a group has, and how far it has committed. */
-public record GroupStanding(String groupId, int memberCount, Map<PartitionId, CommittedOffset> offsets) {}
+/**
+ * How many members a group has, and how far it has committed.
+ *
+ * @param outputs the topics that its transactions write to
+ */
+public record GroupStanding(
+        String groupId, int memberCount, Map<PartitionId, CommittedOffset> offsets, Set<TopicId> outputs) {}

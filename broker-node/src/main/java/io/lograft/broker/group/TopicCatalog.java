@@ -34,6 +34,24 @@ public interface TopicCatalog {
         return OptionalLong.empty();
     }
 
+    /** True from metadata version 6 on, when the groups' log may hold what restores need. */
+    default boolean storesProcedures() {
+        return true;
+    }
+
+    /** The partition's leader epoch; -1 if it does not exist, or before metadata version 6. */
+    default int leaderEpoch(PartitionId partition) {
+        return -1;
+    }
+
+    /**
+     * Where the records up to this leader epoch end, if the topic was restored after that epoch. Those that followed
+     * them are lost, and their offsets are used again. An epoch of -1 is some epoch before the last restore.
+     */
+    default OptionalLong restoredEnd(PartitionId partition, int leaderEpoch) {
+        return OptionalLong.empty();
+    }
+
     /** A topic. */
     record Topic(TopicId id, String name, int partitionCount) {}
 }

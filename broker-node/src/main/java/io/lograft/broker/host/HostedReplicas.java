@@ -8,6 +8,7 @@ import io.lograft.broker.host.life.LifeEffect;
 import io.lograft.broker.host.life.LifeEvent;
 import io.lograft.broker.host.life.LifeEvent.Obstacle;
 import io.lograft.broker.host.life.Place;
+import io.lograft.broker.host.life.Renames;
 import io.lograft.broker.host.life.ReplicaLife;
 import io.lograft.broker.host.life.ReplicaLife.State;
 import io.lograft.broker.log.CorruptLogException;
@@ -59,6 +60,7 @@ public final class HostedReplicas implements ReplicaKeeper {
     private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Map<DirectoryId, FoundLogs>> recovered = new CompletableFuture<>();
+    private final Renames renames = new Renames();
     /** Later changes of the metadata are left to the next start. */
     private volatile boolean isStopping;
 
@@ -116,21 +118,32 @@ public final class HostedReplicas implements ReplicaKeeper {
 
     @Override
     public void removeUnknown(Map<PartitionId, DirectoryId> known) {
-        List.copyOf(lives.keySet()).forEach(name -> on(name, new LifeEvent.Admitted(known)));
+        for (TopicPartition name : List.copyOf(lives.keySet())) {
+            on(name, new LifeEvent.Admitted(isRenamed(name) ? Map.of() : known));
+        }
         hosts.usable()
                 .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
     }
 
+    /** True if the files of this name are those of a deleted topic that is restored under another name. */
+    private boolean isRenamed(TopicPartition name) {
+        return lives.get(name).life().idleIds().stream()
+                .flatMap(id -> controller.image().topic(id.topic()).stream())
+                .anyMatch(topic -> !topic.name().equals(name.topic()));
+    }
+
     @Override
     public void configure(ReplicaSpec spec, DirectoryId directory) {
-        if (!isStopping) {
-            on(spec.name(), new LifeEvent.Wanted(spec, directory));
+        LifeEvent.Wanted wanted = new LifeEvent.Wanted(spec, directory);
+        if (!isStopping && !renames.postpones(wanted)) {
+            on(spec.name(), wanted);
         }
     }
 
     @Override
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
+            renames.removed(partition, name);
             on(name, new LifeEvent.Unwanted(partition));
         }
     }
@@ -167,6 +180,8 @@ public final class HostedReplicas implements ReplicaKeeper {
         if (hosted.life().isOver()) {
             lives.remove(name);
         }
+        renames.released(name, hosted.life().place().map(Place::id))
+                .forEach(wanted -> configure(wanted.spec(), wanted.directory()));
     }
 
     private Hosted newLife(TopicPartition name) {

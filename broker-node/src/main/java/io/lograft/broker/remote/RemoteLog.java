@@ -238,7 +238,7 @@ public final class RemoteLog {
         if (!entries().isEmpty() && entries().getFirst().isPage()) {
             return Optional.of(new RemoteEffect.LoadPage(entries().getFirst()));
         }
-        if (policy.isRewriteDue(present, isUploadDue(policy))) {
+        if (policy.isRewriteDue(present, isUploadDue(policy), keys.prefix())) {
             draft = emptyDraft(policy);
             draftEndOffset = log.stableOffset();
         } else if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {

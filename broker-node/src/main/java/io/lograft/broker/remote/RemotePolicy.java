@@ -53,17 +53,21 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
 
     /**
      * True if the whole log is to be uploaded again, in place of these objects. That keeps a backup within twice the size
-     * of its compacted log, and removes the values whose tombstones it has missed.
+     * of its compacted log, and removes the values whose tombstones it has missed. A restored backup is replaced as well,
+     * because the cluster that it comes from may delete its objects at any time.
      */
-    boolean isRewriteDue(ManifestDraft present, boolean wouldAppend) {
+    boolean isRewriteDue(ManifestDraft present, boolean wouldAppend, String ownPrefix) {
         boolean isPossible = copies()
                 && extent().hasRecords()
                 && log().stableOffset() >= extent().endOffset()
                 && log().stableOffset() > log().startOffset();
         boolean isBloated = extent().isBackup() && extent().sizeBytes() > 2 * log().sizeBytes() && isIntervalOver();
+        boolean isBorrowed = extent().isBackup()
+                && present.entries().stream().anyMatch(entry -> !entry.key().startsWith(ownPrefix));
         return isPossible
                 && (extent().isBackup() != wantsBackup()
                         || isBloated
+                        || isBorrowed
                         || (wouldAppend && present.mayMissTombstone(extent().endOffset(), log())));
     }
 

@@ -1,6 +1,8 @@
 package io.lograft.broker.transaction;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -8,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -96,9 +99,24 @@ final class TransactionalId {
                 owed = new OwedMarkers();
             }
             if (owed.add(participant, ended.decision())) {
-                effects.add(new TransactionEffect.WriteMarker(participant, ended.decision()));
+                effects.add(marker(participant, ended.decision(), List.of(ended)));
             }
         }
+    }
+
+    private static TransactionEffect marker(
+            Participant participant, TransactionDecision decision, List<TransactionalIdImage.Ended> known) {
+        Set<TopicId> outputs = new TreeSet<>();
+        for (TransactionalIdImage.Ended ended : known) {
+            if (participant instanceof Participant.Group && ended.decision().equals(decision)) {
+                for (Participant other : ended.owed()) {
+                    if (other instanceof Participant.Partition(PartitionId id)) {
+                        outputs.add(id.topic());
+                    }
+                }
+            }
+        }
+        return new TransactionEffect.WriteMarker(participant, decision, outputs);
     }
 
     void markerWritten(
@@ -109,7 +127,7 @@ final class TransactionalId {
         settleMs = Math.min(settleMs, nowMs + SETTLE_MS);
         Optional<TransactionDecision> next = owed.next(participant);
         if (next.isPresent()) {
-            effects.add(new TransactionEffect.WriteMarker(participant, next.get()));
+            effects.add(marker(participant, next.get(), stored.ended()));
             return;
         }
         if (owed.participants().isEmpty()) {

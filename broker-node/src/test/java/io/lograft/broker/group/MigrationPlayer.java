@@ -233,6 +233,7 @@ final class MigrationPlayer implements GoldenScripts.Player {
             case GroupRecord.ConsumerMember member -> "member " + member.memberId();
             case GroupRecord.OfShareGroup other -> throw new AssertionError("no share group was used: " + other);
             case GroupRecord.PendingOffset offset -> "pending " + offset.producerId() + " " + offset.partition();
+            case GroupRecord.Outputs outputs -> "outputs " + outputs.topics();
             case GroupRecord.TransactionEnded ended -> "ended " + ended.producerId();
             case GroupRecord.Offset offset -> "offset " + offset.partition();
         };

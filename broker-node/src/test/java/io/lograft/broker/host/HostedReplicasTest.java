@@ -318,6 +318,19 @@ final class HostedReplicasTest {
         assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
     }
 
+    @Test
+    void aReplicaRunsUnderANewNameOnlyAfterItHasStoppedUnderTheOld() throws IOException {
+        ReplicaSpec renamed = spec("before", 1, HostFixture.BROKER_EPOCH, true);
+        broker.held.add("partition-0");
+        broker.remove(OLD);
+        broker.configure(renamed);
+        assertThat(files.list("")).doesNotContain("before-0");
+
+        broker.releaseThreads();
+        assertThat(broker.running(renamed).name()).isEqualTo("before-0");
+        assertThat(files.list("")).contains("before-0").doesNotContain("orders-0");
+    }
+
     // ---- the stop
 
     @Test

@@ -152,7 +152,8 @@ class InsightTest {
 
     @Test
     void lagLeavesDeletedRecordsOutAndTakesAnyName() {
-        GroupStanding group = new GroupStanding("a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)));
+        GroupStanding group =
+                new GroupStanding("a\"\\\n", 2, Map.of(ORDERS, new CommittedOffset(10, -1, "", 0)), Set.of());
         GroupLags.Leaders leaders = new GroupLags.Leaders() {
             @Override
             public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {

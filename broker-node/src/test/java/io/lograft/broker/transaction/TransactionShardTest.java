@@ -19,6 +19,7 @@ import io.lograft.broker.transaction.TransactionReply.Admitted;
 import io.lograft.broker.transaction.TransactionReply.Held;
 import io.lograft.broker.transaction.TransactionReply.Orphaned;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import io.lograft.record.NamedProducerId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
@@ -48,7 +49,9 @@ final class TransactionShardTest {
             TransactionDecision decision = new TransactionDecision(producer, next.epoch(), 1, COMMIT);
             assertThat(next).isEqualTo(producer.next());
             assertThat(scene.effects.getFirst()).isInstanceOf(TransactionEffect.Append.class);
-            assertThat(scene.markers).containsExactly(new WriteMarker(A, decision), new WriteMarker(GROUP, decision));
+            assertThat(scene.markers)
+                    .containsExactly(
+                            new WriteMarker(A, decision), new WriteMarker(GROUP, decision, Set.of(new TopicId(1, 1))));
         }
 
         @Test
@@ -80,7 +83,9 @@ final class TransactionShardTest {
                 scene.pass(TransactionalId.SETTLE_MS);
 
                 scene.failOver();
-                assertThat(scene.writeMarkers()).isEqualTo(all.subList(written, 3));
+                assertThat(scene.writeMarkers())
+                        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("outputs")
+                        .isEqualTo(all.subList(written, 3));
             }
         }
 

@@ -34,8 +34,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -134,8 +136,11 @@ public final class QuorumFounder {
         }
         try (ObjectStore store = ObjectStores.open(config.brokerId(), config.remote());
                 ExecutorService threads = Executors.newFixedThreadPool(READ_THREADS)) {
-            var calls = new ThreadedStoreCalls(store, Runnable::run, new ThreadedStoreCalls.Counts());
-            return Optional.of(PointerRecovery.of(image, new BucketReader(calls, threads)));
+            var calls = new ThreadedStoreCalls(store, threads, new ThreadedStoreCalls.Counts());
+            BucketReader bucket = BucketReader.patient(
+                    calls,
+                    pauseMs -> new CompletableFuture<Void>().completeOnTimeout(null, pauseMs, TimeUnit.MILLISECONDS));
+            return Optional.of(PointerRecovery.of(image, bucket));
         } catch (RestoreException failed) {
             throw new CliFailure(
                     failed.code().name(),

@@ -11,6 +11,7 @@ import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.it.Shell;
+import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class StorageCommandsTest {
         brokers.configure(1, storeSettings());
         brokers.configure(2, storeSettings());
         brokers.start(directory, "log.retention.check.interval.ms=500", "log.local.retention.bytes=1");
-        operator.sees("cluster describe", "metadata version 5");
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             clusterId = cluster.admin().describeCluster().clusterId();
             producer = cluster.producer();

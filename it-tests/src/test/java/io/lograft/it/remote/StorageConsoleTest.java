@@ -8,6 +8,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Operator;
 import io.lograft.it.Shell;
+import io.lograft.metadata.command.MetadataVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class StorageConsoleTest {
                 "remote.storage.url=file://" + bucket,
                 "log.remote.storage.enable=true",
                 "log.retention.check.interval.ms=500");
-        operator.sees("cluster describe", "metadata version 5");
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
         operator.runs("topic create former");
         operator.runs("topic create events -c remote.upload.interval.ms=1000 -c segment.bytes=50000"
                 + " -c local.retention.bytes=200000");

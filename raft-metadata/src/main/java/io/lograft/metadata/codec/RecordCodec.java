@@ -188,6 +188,7 @@ public final class RecordCodec {
                 .setInternal(topic.internal())
                 .setWantedReplicaCount(topic.growth().wantedReplicaCount())
                 .addAllAdditions(TopicCodec.additions(topic.growth()))
+                .setRestoredEpoch(topic.restoredEpoch())
                 .build();
     }
 
@@ -199,7 +200,8 @@ public final class RecordCodec {
                 ProtoFields.flushMode(stored.getFlushMode()),
                 ProtoFields.configs(stored.getConfigsList()),
                 stored.getInternal(),
-                TopicCodec.growth(stored));
+                TopicCodec.growth(stored),
+                stored.getRestoredEpoch());
     }
 
     private static StoredRecord.Partition partition(MetadataRecord.PartitionRecord partition) {

@@ -16,7 +16,8 @@ final class RestoreCodec {
             case RestoreStep.Undelete undelete ->
                 stored.getUndeleteBuilder()
                         .setTopicId(ProtoFields.bytes(undelete.id()))
-                        .setPlacementSeed(undelete.placementSeed());
+                        .setPlacementSeed(undelete.placementSeed())
+                        .setNewName(undelete.newName());
             case RestoreStep.Begin begin ->
                 stored.getBeginBuilder().setSource(begin.source()).setNextProducerId(begin.nextProducerId());
             case RestoreStep.Adopt adopt ->
@@ -51,7 +52,8 @@ final class RestoreCodec {
             case UNDELETE ->
                 new RestoreStep.Undelete(
                         ProtoFields.topicId(stored.getUndelete().getTopicId()),
-                        stored.getUndelete().getPlacementSeed());
+                        stored.getUndelete().getPlacementSeed(),
+                        stored.getUndelete().getNewName());
             case BEGIN ->
                 new RestoreStep.Begin(
                         stored.getBegin().getSource(), stored.getBegin().getNextProducerId());

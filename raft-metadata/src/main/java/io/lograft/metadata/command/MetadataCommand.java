@@ -342,7 +342,9 @@ public sealed interface MetadataCommand {
     record RestoreFromStorage(RestoreStep step) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            return MetadataVersion.KAFKA_PARITY;
+            boolean renames = step instanceof RestoreStep.Undelete undelete
+                    && !undelete.newName().isEmpty();
+            return renames ? MetadataVersion.STORED_PROCEDURES : MetadataVersion.KAFKA_PARITY;
         }
     }
 

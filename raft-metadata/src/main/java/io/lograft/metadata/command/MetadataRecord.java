@@ -140,9 +140,22 @@ public sealed interface MetadataRecord {
             FlushMode flushMode,
             SortedMap<String, String> configs,
             boolean internal,
-            TopicGrowth growth)
+            TopicGrowth growth,
+            int restoredEpoch)
             implements MetadataRecord {
-        /** A topic that has not grown. */
+        /** A topic that was never restored. */
+        public TopicRecord(
+                TopicId id,
+                String name,
+                int minInsyncReplicas,
+                FlushMode flushMode,
+                SortedMap<String, String> configs,
+                boolean internal,
+                TopicGrowth growth) {
+            this(id, name, minInsyncReplicas, flushMode, configs, internal, growth, 0);
+        }
+
+        /** A topic that has not grown either. */
         public TopicRecord(
                 TopicId id,
                 String name,

@@ -30,7 +30,8 @@ import java.util.Set;
  *       whole subjects as the names of users of an operator's own CA,
  *       {@link MetadataCommand.AlterMirror} with its records, the topic setting {@code read.only}, and
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
- *   <tr><td>6</td><td>what refers to {@link #STORED_PROCEDURES}</td></tr>
+ *   <tr><td>6</td><td>a new name and the epoch of a restored topic, the topics that a group writes to in
+ *       transactions, and what else refers to {@link #STORED_PROCEDURES}</td></tr>
  * </table>
  */
 public final class MetadataVersion {

@@ -36,6 +36,15 @@ public record RemoteExtent(
         return new RemoteExtent(false, offset, offset, 0, -1, 0, List.of());
     }
 
+    /** Where the records of the leader epochs after this one begin, or the end if none of them is uploaded. */
+    public long endOfEpoch(int epoch) {
+        return epochs.stream()
+                .filter(later -> later.epoch() > epoch)
+                .mapToLong(EpochStart::startOffset)
+                .findFirst()
+                .orElse(endOffset);
+    }
+
     public boolean hasRecords() {
         return startOffset < endOffset;
     }

@@ -11,8 +11,16 @@ import java.util.List;
  * restore a cluster in the order of this file.
  */
 public sealed interface RestoreStep {
-    /** Recreates a deleted topic under its id, with the pointers that it has left. */
-    record Undelete(TopicId id, long placementSeed) implements RestoreStep {}
+    /**
+     * Recreates a deleted topic under its id, with the pointers that it has left.
+     *
+     * @param newName empty for the name that it had
+     */
+    record Undelete(TopicId id, long placementSeed, String newName) implements RestoreStep {
+        public Undelete(TopicId id, long placementSeed) {
+            this(id, placementSeed, "");
+        }
+    }
 
     /**
      * Binds an empty cluster to the one that it is restored from.

@@ -7,6 +7,7 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
@@ -31,15 +32,20 @@ public final class RestoreRules {
             case RestoreStep.Adopt adopt -> image.remote().isBeingRestored() ? adopt(image, adopt) : notUnderWay();
             case RestoreStep.Create create ->
                 image.remote().isBeingRestored()
-                        ? create(image, create.topic(), create.placementSeed())
+                        ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed())
                         : notUnderWay();
             case RestoreStep.Finish finish -> finish(image, finish.origin());
         };
     }
 
     private static Decision undelete(ClusterImage image, RestoreStep.Undelete step) {
-        if (image.topic(step.id()).isPresent()) {
-            return UNCHANGED;
+        Optional<String> restoredAs = image.topic(step.id()).map(TopicImage::name);
+        if (restoredAs.isPresent()) {
+            return step.newName().isEmpty() || restoredAs.get().equals(step.newName())
+                    ? UNCHANGED
+                    : Decision.refused(
+                            ErrorCode.TOPIC_ALREADY_EXISTS,
+                            "the topic with the id " + step.id() + " exists, and has the name " + restoredAs.get());
         }
         DeletedTopicRecord deleted = image.remote().deletedTopics().get(step.id());
         if (deleted == null) {
@@ -52,33 +58,59 @@ public final class RestoreRules {
                     "topic " + name
                             + " cannot be restored: remote.storage.delete.delay.ms has passed, and its objects are being deleted");
         }
-        if (image.topic(name).isPresent()) {
+        String wanted = step.newName().isEmpty() ? name : step.newName();
+        if (image.topic(wanted).isPresent()) {
             return Decision.refused(
                     ErrorCode.TOPIC_ALREADY_EXISTS,
-                    "another topic has the name " + name + " now; delete it first, and then restore the id "
-                            + step.id());
+                    "another topic has the name " + wanted + " now; restore the deleted one under a free name with:"
+                            + " lograft topic restore " + name + " --as NEW");
         }
-        return create(image, deleted, step.placementSeed());
+        return create(image, deleted, wanted, step.placementSeed());
     }
 
     /** With fewer brokers than the topic had replicas, it gets one on each. */
-    private static Decision create(ClusterImage image, DeletedTopicRecord former, long placementSeed) {
+    private static Decision create(ClusterImage image, DeletedTopicRecord former, String name, long placementSeed) {
         TopicRecord topic = former.topic();
         TopicDefaults asBefore = new TopicDefaults(
                 former.partitionCount(), former.replicationFactor(), topic.minInsyncReplicas(), topic.flushMode());
         Decision created = TopicChange.create(
                 image,
                 new MetadataCommand.CreateTopic(
-                        topic.id(), topic.name(), 0, 0, topic.configs(), asBefore, placementSeed, false, false));
+                        topic.id(), name, 0, 0, topic.configs(), asBefore, placementSeed, false, false));
         List<MetadataRecord> records = new ArrayList<>();
         for (MetadataRecord record : created.records()) {
             records.add(
-                    record instanceof PartitionRecord partition ? continued(partition, former.nextEpoch()) : record);
+                    switch (record) {
+                        case PartitionRecord partition -> continued(partition, former.nextEpoch());
+                        case TopicRecord fresh
+                        when image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES -> continued(fresh, former);
+                        default -> record;
+                    });
         }
         if (!records.isEmpty() && image.remote().deletedTopics().containsKey(topic.id())) {
             records.add(new MetadataRecord.RemoveDeletedTopicRecord(topic.id(), 0));
         }
         return new Decision(records, created.reply());
+    }
+
+    /** Groups need the epoch to lower their offsets, and the times to read added partitions from their start. */
+    private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former) {
+        return new TopicRecord(
+                created.id(),
+                created.name(),
+                created.minInsyncReplicas(),
+                created.flushMode(),
+                created.configs(),
+                created.internal(),
+                former.topic().growth().withWantedReplicas(created.growth().wantedReplicaCount()),
+                former.nextEpoch());
+    }
+
+    /** A topic as a restore would create it. */
+    public static DeletedTopicRecord shapeOf(TopicImage topic) {
+        int replicaCount = Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
+        return new DeletedTopicRecord(
+                topic.toRecord(), topic.partitions().size(), replicaCount, 0, false, nextEpoch(topic));
     }
 
     /** An epoch above all of the topic's. It leaves one out, which then counts as unclean. */

@@ -71,6 +71,7 @@ final class TopicSettingsChange {
                 configs,
                 topic.internal(),
                 topic.growth(),
+                topic.restoredEpoch(),
                 topic.partitions());
     }
 

@@ -12,7 +12,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A topic with its partitions, the partition of number n at index n. */
+/**
+ * A topic with its partitions, the partition of number n at index n.
+ *
+ * @param restoredEpoch the leader epoch at which its partitions continued after its last restore; 0 if there was none
+ */
 public record TopicImage(
         TopicId id,
         String name,
@@ -21,6 +25,7 @@ public record TopicImage(
         SortedMap<String, String> configs,
         boolean internal,
         TopicGrowth growth,
+        int restoredEpoch,
         List<PartitionImage> partitions) {
 
     static TopicImage of(TopicRecord record, List<PartitionImage> partitions) {
@@ -32,15 +37,17 @@ public record TopicImage(
                 record.configs(),
                 record.internal(),
                 record.growth(),
+                record.restoredEpoch(),
                 partitions);
     }
 
     public TopicRecord toRecord() {
-        return new TopicRecord(id, name, minInsyncReplicas, flushMode, configs, internal, growth);
+        return new TopicRecord(id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch);
     }
 
     public TopicImage withGrowth(TopicGrowth changed) {
-        return new TopicImage(id, name, minInsyncReplicas, flushMode, configs, internal, changed, partitions);
+        return new TopicImage(
+                id, name, minInsyncReplicas, flushMode, configs, internal, changed, restoredEpoch, partitions);
     }
 
     /** A copy of the settings of the topic itself; the minimum and the flush mode always are. */
@@ -80,7 +87,8 @@ public record TopicImage(
     }
 
     TopicImage withPartitions(List<PartitionImage> changed) {
-        return new TopicImage(id, name, minInsyncReplicas, flushMode, configs, internal, growth, changed);
+        return new TopicImage(
+                id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch, changed);
     }
 
     /** The internal topic that this is; empty for a user's topic, even if it has the name of one. */

@@ -280,7 +280,16 @@ final class RpcRules {
 
     private static void restores() {
         // The right to create a topic must not reveal the records that somebody has deleted.
-        users(RestoreServiceGrpc.getRestoreTopicMethod()).onCluster(ALTER).changesMetadata();
+        users(RestoreServiceGrpc.getRestoreTopicMethod())
+                .checks((call, request) -> {
+                    call.demand(ALTER, Resource.CLUSTER, request);
+                    if (!request.getNewName().isEmpty()) {
+                        // Under a new name the records leave the protection of their ACLs.
+                        call.demand(READ, Resource.topic(request.getName()), request);
+                        call.demand(WRITE, Resource.topic(request.getNewName()), request);
+                    }
+                })
+                .changesMetadata();
         users(RestoreServiceGrpc.getRestoreClusterMethod())
                 .checks((call, request) -> {
                     // A wrong URL may have credentials in it, which must not reach the audit log.

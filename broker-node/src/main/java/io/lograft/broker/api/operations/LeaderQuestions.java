@@ -7,6 +7,7 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.IsolationLevel;
 import io.lograft.proto.v1.ListOffsetsRequest;
 import io.lograft.proto.v1.ListOffsetsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;
@@ -37,11 +38,23 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
 
     @Override
     public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {
+        return ends(partitions, IsolationLevel.ISOLATION_LEVEL_UNSPECIFIED);
+    }
+
+    /** The ends with the records of open transactions. */
+    public Map<PartitionId, Long> highWatermarks(Set<PartitionId> partitions) {
+        return ends(partitions, IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED);
+    }
+
+    private Map<PartitionId, Long> ends(Set<PartitionId> partitions, IsolationLevel isolation) {
         Map<PartitionId, Long> ends = new HashMap<>();
         ask(
                         partitions,
                         partition -> partition,
-                        partition -> query(partition).setLatest(true).build())
+                        partition -> query(partition)
+                                .setLatest(true)
+                                .setIsolation(isolation)
+                                .build())
                 .forEach((partition, answer) -> ends.put(partition, answer.getOffset()));
         return ends;
     }

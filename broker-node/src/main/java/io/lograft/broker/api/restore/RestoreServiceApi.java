@@ -24,7 +24,6 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -38,15 +37,12 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
     private final TopicRestore topics;
     private final ClusterRestore cluster;
     private final AccessChanges access;
-    private final Executor thread;
     private final Semaphore places = new Semaphore(CALLS_MAX);
 
-    /** Restores run one after the other on {@code thread}, whose calls to other brokers are made as this broker. */
-    public RestoreServiceApi(TopicRestore topics, ClusterRestore cluster, AccessChanges access, Executor thread) {
+    public RestoreServiceApi(TopicRestore topics, ClusterRestore cluster, AccessChanges access) {
         this.topics = topics;
         this.cluster = cluster;
         this.access = access;
-        this.thread = thread;
     }
 
     @Override
@@ -57,26 +53,22 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
             return;
         }
         Optional<TopicId> id = idBytes == 0 ? Optional.empty() : Optional.of(WireBytes.topicId(request.getTopicId()));
-        serve(
-                client,
-                () -> RestoreTopicResponse.newBuilder()
-                        .setTopic(topics.restore(request.getName(), id))
-                        .build());
+        serve(client, () -> topics.restore(request.getName(), id, request.getNewName()));
     }
 
     @Override
     public void restoreCluster(RestoreClusterRequest request, StreamObserver<RestoreClusterResponse> client) {
         Optional<Caller> checked =
                 Callers.current().filter(caller -> caller.gatekeeper().mode() != SecurityMode.OPEN);
-        serve(client, () -> {
-            RestoreClusterResponse report = cluster.run(request, entries -> put(checked, entries));
-            return checked.isEmpty() && report.getUserCount() + report.getAclCount() > 0
-                    ? report.toBuilder()
-                            .addNotes(
-                                    "this cluster is open to all: the users and ACLs have no effect until you set security.dir")
-                            .build()
-                    : report;
-        });
+        serve(
+                client,
+                () -> cluster.run(request, entries -> put(checked, entries))
+                        .thenApply(report -> checked.isEmpty() && report.getUserCount() + report.getAclCount() > 0
+                                ? report.toBuilder()
+                                        .addNotes(
+                                                "this cluster is open to all: the users and ACLs have no effect until you set security.dir")
+                                        .build()
+                                : report));
     }
 
     /** An open cluster stores the entries too, or its own backups would lose them. The caller is not blocked. */
@@ -91,24 +83,24 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
                 List.of());
     }
 
-    private <R> void serve(StreamObserver<R> client, Supplier<R> work) {
+    private <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
         if (!places.tryAcquire()) {
             client.onError(GrpcErrors.exception(ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker"));
             return;
         }
-        thread.execute(() -> {
-            try {
-                client.onNext(work.get());
+        var unused = work.get().whenComplete((response, failure) -> {
+            places.release();
+            if (failure == null) {
+                client.onNext(response);
                 client.onCompleted();
-            } catch (RestoreException refused) {
-                client.onError(GrpcErrors.exception(refused.code(), refused.getMessage()));
-            } catch (RuntimeException unforeseen) {
-                LOG.warn("a restore has failed", unforeseen);
-                client.onError(GrpcErrors.exception(
-                        ErrorCode.INTERNAL, "the restore has failed; the broker's log has the cause"));
-            } finally {
-                places.release();
+                return;
             }
+            RestoreException refusal = RestoreException.of(failure).orElseGet(() -> {
+                LOG.warn("a restore has failed", failure);
+                return new RestoreException(
+                        ErrorCode.INTERNAL, "the restore has failed; the broker's log has the cause");
+            });
+            client.onError(GrpcErrors.exception(refusal.code(), refusal.getMessage()));
         });
     }
 }

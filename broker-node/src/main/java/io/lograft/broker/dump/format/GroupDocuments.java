@@ -32,6 +32,12 @@ public final class GroupDocuments {
             case GroupRecord.Offset offset -> offset(offset);
             case GroupRecord.PendingOffset offset -> pendingOffset(offset);
             case GroupRecord.TransactionEnded ended -> transactionEnded(ended);
+            case GroupRecord.Outputs outputs ->
+                fields(
+                        "type", "output-topics",
+                        "groupId", outputs.groupId(),
+                        "topicIds",
+                                outputs.topics().stream().map(Object::toString).toList());
             case GroupRecord.GroupRemoved removed ->
                 fields(
                         "type",

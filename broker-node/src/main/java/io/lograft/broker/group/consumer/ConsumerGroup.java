@@ -177,6 +177,7 @@ public final class ConsumerGroup implements Group {
             case GroupRecord.OfShareGroup other -> throw wrongKind(other);
             case GroupRecord.Offset other -> throw wrongKind(other);
             case GroupRecord.PendingOffset other -> throw wrongKind(other);
+            case GroupRecord.Outputs other -> throw wrongKind(other);
             case GroupRecord.TransactionEnded other -> throw wrongKind(other);
             case GroupRecord.GroupRemoved other -> throw wrongKind(other);
         }

@@ -12,6 +12,7 @@ import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.Subscription;
 import io.lograft.broker.group.Timeouts;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.ClassicGroupValue;
 import io.lograft.proto.v1.ClassicMemberValue;
 import io.lograft.proto.v1.ClassicProtocolValue;
@@ -21,6 +22,7 @@ import io.lograft.proto.v1.GroupLogKey;
 import io.lograft.proto.v1.HeldPartition;
 import io.lograft.proto.v1.OffsetKey;
 import io.lograft.proto.v1.OffsetValue;
+import io.lograft.proto.v1.OutputTopicsValue;
 import io.lograft.proto.v1.PendingOffsetKey;
 import io.lograft.proto.v1.PendingOffsetValue;
 import io.lograft.proto.v1.ShareGroupValue;
@@ -29,6 +31,9 @@ import io.lograft.proto.v1.TransactionEndedValue;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The records of {@code __consumer_offsets} as keys and values; see {@code group_log.proto}. */
 public final class GroupRecordCodec {
@@ -82,6 +87,7 @@ public final class GroupRecordCodec {
                                         .setTransactionNumber(number)
                                         .build()
                                         .toByteString()));
+            case GroupRecord.Outputs outputs -> encoded(key.setOutputTopics(true), value(outputs.topics()));
             case GroupRecord.GroupRemoved removed ->
                 encoded(
                         switch (removed.kind()) {
@@ -176,13 +182,19 @@ public final class GroupRecordCodec {
     }
 
     private static OffsetValue value(CommittedOffset committed) {
-        return OffsetValue.newBuilder()
+        OffsetValue.Builder value = OffsetValue.newBuilder()
                 .setOffset(committed.offset())
                 .setLeaderEpoch(committed.leaderEpoch())
                 .setMetadata(committed.metadata())
                 .setCommittedAtMs(committed.committedAtMs())
-                .setRetentionMs(committed.retentionMs())
-                .build();
+                .setRetentionMs(committed.retentionMs());
+        return (committed.knownEpoch() < 0 ? value : value.setKnownEpoch(committed.knownEpoch())).build();
+    }
+
+    private static Optional<ByteString> value(SortedSet<TopicId> outputs) {
+        OutputTopicsValue.Builder value = OutputTopicsValue.newBuilder();
+        outputs.forEach(topic -> value.addTopicIds(WireBytes.topicId(topic)));
+        return outputs.isEmpty() ? Optional.empty() : Optional.of(value.build().toByteString());
     }
 
     private static List<HeldPartition> held(List<GroupRecord.HeldPartition> partitions) {
@@ -237,6 +249,12 @@ public final class GroupRecordCodec {
                                 ? Optional.empty()
                                 : Optional.of(committed(OffsetValue.parseFrom(value.get())))));
             case PENDING_OFFSET -> Optional.of(pendingOffset(group, key.getPendingOffset(), value));
+            case OUTPUT_TOPICS ->
+                Optional.of(new GroupRecord.Outputs(
+                        group,
+                        OutputTopicsValue.parseFrom(value.orElse(ByteString.EMPTY)).getTopicIdsList().stream()
+                                .map(WireBytes::topicId)
+                                .collect(Collectors.toCollection(TreeSet::new))));
             case TRANSACTION_ENDED ->
                 Optional.of(new GroupRecord.TransactionEnded(
                         group,
@@ -339,7 +357,8 @@ public final class GroupRecordCodec {
                 value.getLeaderEpoch(),
                 value.getMetadata(),
                 value.getCommittedAtMs(),
-                value.getRetentionMs());
+                value.getRetentionMs(),
+                value.hasKnownEpoch() ? value.getKnownEpoch() : -1);
     }
 
     private static List<GroupRecord.HeldPartition> partitions(List<HeldPartition> held) {

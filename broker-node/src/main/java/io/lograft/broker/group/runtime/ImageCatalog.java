@@ -2,7 +2,9 @@ package io.lograft.broker.group.runtime;
 
 import io.lograft.broker.group.TopicCatalog;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -63,6 +65,30 @@ final class ImageCatalog implements TopicCatalog {
         return image.remote().isRestorable(partition.topic())
                 ? OptionalLong.of(image.remote().log(partition).extent().endOffset())
                 : OptionalLong.empty();
+    }
+
+    @Override
+    public boolean storesProcedures() {
+        return image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
+    }
+
+    @Override
+    public int leaderEpoch(PartitionId partition) {
+        return storesProcedures()
+                ? image.partition(partition).map(PartitionImage::leaderEpoch).orElse(-1)
+                : -1;
+    }
+
+    @Override
+    public OptionalLong restoredEnd(PartitionId partition, int leaderEpoch) {
+        int restoredEpoch =
+                image.topic(partition.topic()).map(TopicImage::restoredEpoch).orElse(0);
+        // A partition that was added after the restore counts its epochs from zero.
+        if (restoredEpoch == 0 || leaderEpoch >= restoredEpoch || leaderEpoch(partition) < restoredEpoch) {
+            return OptionalLong.empty();
+        }
+        RemoteExtent uploaded = image.remote().log(partition).extent();
+        return OptionalLong.of(uploaded.endOfEpoch(leaderEpoch < 0 ? restoredEpoch - 1 : leaderEpoch));
     }
 
     @Override

@@ -351,6 +351,11 @@ public final class ReplicaLife {
         return Optional.ofNullable(place);
     }
 
+    /** The partitions whose files have this name, and on which no replica runs. */
+    public List<PartitionId> idleIds() {
+        return idleFiles.values().stream().flatMap(files -> files.id().stream()).toList();
+    }
+
     /** True where the replica is wanted, and files that need an operator keep it from running. */
     public boolean isTroubled() {
         return wanted != null

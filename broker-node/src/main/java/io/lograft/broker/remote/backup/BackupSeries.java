@@ -130,8 +130,14 @@ final class BackupSeries {
     private void end(List<String> left, String trouble, Throwable failure) {
         isBusy = false;
         keys = failure == null ? List.copyOf(left) : null;
+        if (failure != null) {
+            warn(trouble, failure);
+        }
+    }
+
+    void warn(String trouble, Throwable failure) {
         long nowMs = context.loop().clock().nowMs();
-        if (failure != null && nowMs >= warnAtMs) {
+        if (nowMs >= warnAtMs) {
             warnAtMs = nowMs + WARN_AGAIN_MS;
             Throwable cause = StoreException.unwrap(failure);
             LOG.warn(

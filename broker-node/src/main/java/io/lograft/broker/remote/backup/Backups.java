@@ -5,12 +5,17 @@ import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
-import java.util.Comparator;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -20,12 +25,27 @@ import java.util.stream.Stream;
 public final class Backups {
     private static final long METADATA_LOOK_MS = 2_000;
     private static final int METADATA_KEPT = 10;
-    private static final int OFFSETS_KEPT = 2;
-    private static final Comparator<SavedOffset> ORDER =
-            Comparator.comparing(SavedOffset::group).thenComparing(SavedOffset::partition);
 
-    /** The offsets in one partition of an internal topic, which this broker leads in that epoch. */
-    public record ShardOffsets(BackupKeys kind, int partition, int leaderEpoch, List<SavedOffset> offsets) {}
+    /**
+     * The offsets in one partition of an internal topic, which this broker leads in that epoch.
+     *
+     * @param outputs the topics that groups write to in their transactions, or queues their dead letters
+     */
+    public record ShardOffsets(
+            BackupKeys kind,
+            int partition,
+            int leaderEpoch,
+            List<SavedOffset> offsets,
+            Map<String, Set<TopicId>> outputs) {
+        public ShardOffsets(BackupKeys kind, int partition, int leaderEpoch, List<SavedOffset> offsets) {
+            this(kind, partition, leaderEpoch, offsets, Map.of());
+        }
+    }
+
+    /** Asks the leaders for the high watermarks. Those that do not answer are left out. */
+    public interface Ends {
+        CompletableFuture<Map<PartitionId, Long>> of(Set<PartitionId> partitions);
+    }
 
     /**
      * How recent the backups are that this broker is in charge of. A time is 0 if it has none of that kind.
@@ -39,7 +59,8 @@ public final class Backups {
 
     private final BackupContext context;
     private final Supplier<CompletableFuture<List<ShardOffsets>>> coordinators;
-    private Map<Term, BackupSeries> offsets = Map.of();
+    private final Ends ends;
+    private Map<Term, OffsetSeries> offsets = Map.of();
 
     /** Null while another broker is in charge. */
     private BackupSeries metadata;
@@ -47,13 +68,15 @@ public final class Backups {
     private List<Object> digest = List.of();
     private long digestIndex = -1;
     private boolean isAsking;
+    private Set<TopicId> deletedTopics = Set.of();
 
     /** A restore that nobody finishes would keep the cluster from writing backups, so its time counts as overdue. */
     private long restoringSinceMs = Long.MAX_VALUE;
 
     private volatile Recency recency = new Recency(0, 0, 0);
 
-    public Backups(BackupContext context, Supplier<CompletableFuture<List<ShardOffsets>>> coordinators) {
+    public Backups(BackupContext context, Supplier<CompletableFuture<List<ShardOffsets>>> coordinators, Ends ends) {
+        this.ends = ends;
         this.context = context;
         this.coordinators = coordinators;
     }
@@ -62,6 +85,7 @@ public final class Backups {
     public void start(long offsetsIntervalMs) {
         context.loop().scheduleEvery(METADATA_LOOK_MS, this::lookAtMetadata);
         context.loop().scheduleEvery(METADATA_LOOK_MS, this::publishRecency);
+        context.loop().scheduleEvery(METADATA_LOOK_MS, this::lookAtDeletions);
         context.loop().scheduleEvery(offsetsIntervalMs, this::askForOffsets);
     }
 
@@ -75,9 +99,10 @@ public final class Backups {
         restoringSinceMs = isRestoring ? Math.min(restoringSinceMs, nowMs) : Long.MAX_VALUE;
         recency = new Recency(
                 metadata == null ? 0 : metadata.savedMs(),
-                offsets.values().stream().mapToLong(BackupSeries::savedMs).max().orElse(0),
-                Stream.concat(Stream.ofNullable(metadata), offsets.values().stream())
-                        .mapToLong(BackupSeries::overdueMs)
+                offsets.values().stream().mapToLong(OffsetSeries::savedMs).max().orElse(0),
+                LongStream.concat(
+                                Stream.ofNullable(metadata).mapToLong(BackupSeries::overdueMs),
+                                offsets.values().stream().mapToLong(OffsetSeries::overdueMs))
                         .reduce(isRestoring ? nowMs - restoringSinceMs : 0, Math::max));
     }
 
@@ -103,31 +128,52 @@ public final class Backups {
         metadata.offer(digest, image.index(), timeMs -> new MetadataBackup(image, timeMs).toBytes());
     }
 
+    /** The restore of a deleted topic learns from the backups which groups have written to it. */
+    private void lookAtDeletions() {
+        Set<TopicId> deleted = context.image().get().remote().deletedTopics().keySet();
+        if (!isAsking) {
+            if (!deletedTopics.containsAll(deleted)) {
+                askForOffsets();
+            }
+            deletedTopics = deleted;
+        }
+    }
+
+    /** The ends are asked after the offsets, so they include all that was written for those offsets. */
     private void askForOffsets() {
-        ClusterImage image = context.image().get();
-        if (isAsking || !isWorthSaving(image)) {
+        if (isAsking || !isWorthSaving(context.image().get())) {
             return;
         }
         isAsking = true;
         var unused = coordinators
                 .get()
-                .whenComplete((shards, failure) -> context.loop().execute(() -> {
+                .thenCompose(shards ->
+                        endsOfOutputs(shards).thenAccept(found -> context.loop().execute(() -> save(shards, found))))
+                .whenComplete((done, failure) -> context.loop().execute(() -> {
                     if (failure != null) {
                         throw new IllegalStateException("the coordinators have failed to tell their offsets", failure);
                     }
                     isAsking = false;
-                    save(image.clusterId(), shards);
                 }));
     }
 
-    private void save(String clusterId, List<ShardOffsets> shards) {
-        Map<Term, BackupSeries> led = new HashMap<>();
+    private CompletableFuture<Map<PartitionId, Long>> endsOfOutputs(List<ShardOffsets> shards) {
+        Set<TopicId> outputs = new HashSet<>();
+        shards.forEach(shard -> shard.outputs().values().forEach(outputs::addAll));
+        return outputs.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : ends.of(
+                        Checkpoints.partitionsOf(context.image().get(), outputs).collect(Collectors.toSet()));
+    }
+
+    private void save(List<ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
+        ClusterImage image = context.image().get();
+        Map<Term, OffsetSeries> led = new HashMap<>();
         for (ShardOffsets shard : shards) {
-            Term term = new Term(shard.kind().prefix(clusterId) + shard.partition() + "/", shard.leaderEpoch());
-            BackupSeries series = offsets.getOrDefault(term, new BackupSeries(context, term.directory(), OFFSETS_KEPT));
+            Term term = new Term(shard.kind().prefix(image.clusterId()) + shard.partition() + "/", shard.leaderEpoch());
+            OffsetSeries series = offsets.getOrDefault(term, new OffsetSeries(context, term.directory()));
             led.put(term, series);
-            List<SavedOffset> content = shard.offsets().stream().sorted(ORDER).toList();
-            series.offer(content, shard.leaderEpoch(), timeMs -> SavedOffset.encode(content));
+            series.offer(shard, new Checkpoints(image, outputEnds));
         }
         offsets = led;
     }

@@ -2,12 +2,15 @@ package io.lograft.broker.remote.format;
 
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** Downloads and verifies the parts of what a partition has in remote storage. Safe for use by several threads. */
 public record Downloads(StoreCalls store) {
@@ -45,6 +48,39 @@ public record Downloads(StoreCalls store) {
         return decoded(
                 store.get(object.key(), chunk.position(), chunk.sizeBytes()),
                 bytes -> chunk.verified(object.key(), bytes));
+    }
+
+    /** The entry of an object that was found without a manifest. An object does not know when it was uploaded. */
+    public CompletableFuture<RemoteObject> open(ObjectStore.Listed listed, long uploadedMs) {
+        String key = listed.key();
+        long baseOffset = RemoteKeys.parse(key).orElseThrow().number();
+        BiFunction<ObjectTrailer, List<ObjectIndex.Chunk>, RemoteObject> entry = (sizes, chunks) -> new RemoteObject(
+                key,
+                baseOffset,
+                chunks.stream().mapToLong(ObjectIndex.Chunk::nextOffset).max().orElse(-1),
+                sizes.sizeBytes(),
+                sizes.indexBytes(),
+                sizes.producerBytes(),
+                chunks.stream()
+                        .mapToLong(ObjectIndex.Chunk::maxTimestampMs)
+                        .max()
+                        .orElse(-1),
+                uploadedMs);
+        long position = Math.max(0, listed.sizeBytes() - ObjectTrailer.SIZE_BYTES);
+        return decoded(
+                        store.get(key, position, ObjectTrailer.SIZE_BYTES),
+                        bytes -> ObjectTrailer.decode(ByteBuffer.wrap(bytes), listed.sizeBytes())
+                                .orElseThrow(() -> StoreException.damaged(key, "it has no trailer")))
+                .thenCompose(sizes ->
+                        index(entry.apply(sizes, List.of())).thenApply(index -> entry.apply(sizes, index.chunks())));
+    }
+
+    /** Empty if the object is missing or damaged. */
+    public static <T> CompletableFuture<Optional<T>> unlessLost(CompletableFuture<T> download) {
+        return download.thenApply(Optional::of)
+                .exceptionallyCompose(failure -> StoreException.isLoss(failure)
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** The producers at the end of an object. */

@@ -1,6 +1,8 @@
 package io.lograft.broker.remote.format;
 
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -10,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32C;
@@ -26,6 +29,10 @@ enum Envelope {
 
     interface Writer {
         void write(DataOutputStream out) throws IOException;
+    }
+
+    interface Element<T> {
+        void write(T element, DataOutputStream out) throws IOException;
     }
 
     interface Reader<T> {
@@ -78,6 +85,22 @@ enum Envelope {
             list.add(element.read(in));
         }
         return list;
+    }
+
+    static <T> void writeList(DataOutputStream out, Collection<T> list, Element<T> element) throws IOException {
+        out.writeInt(list.size());
+        for (T one : list) {
+            element.write(one, out);
+        }
+    }
+
+    static void writePartition(DataOutputStream out, PartitionId id) throws IOException {
+        out.write(id.topic().toBytes());
+        out.writeInt(id.partition());
+    }
+
+    static PartitionId readPartition(DataInputStream in) throws IOException {
+        return new PartitionId(new TopicId(in.readLong(), in.readLong()), in.readInt());
     }
 
     static void writeText(DataOutputStream out, String text) throws IOException {

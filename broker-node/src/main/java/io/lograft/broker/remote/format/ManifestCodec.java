@@ -3,8 +3,6 @@ package io.lograft.broker.remote.format;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.model.EpochStart;
-import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,8 +17,7 @@ public final class ManifestCodec {
 
     public static byte[] encode(Manifest manifest) {
         return Envelope.MANIFEST.seal(out -> {
-            out.write(manifest.id().topic().toBytes());
-            out.writeInt(manifest.id().partition());
+            Envelope.writePartition(out, manifest.id());
             out.writeLong(manifest.generation());
             writeTopic(out, manifest.topic());
             writeExtent(out, manifest.extent());
@@ -34,7 +31,7 @@ public final class ManifestCodec {
                 key,
                 bytes,
                 in -> new Manifest(
-                        new PartitionId(new TopicId(in.readLong(), in.readLong()), in.readInt()),
+                        Envelope.readPartition(in),
                         in.readLong(),
                         readTopic(in),
                         readExtent(in),

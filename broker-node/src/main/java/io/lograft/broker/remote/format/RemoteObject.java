@@ -39,6 +39,12 @@ public record RemoteObject(
         return entries.stream().filter(entry -> entry.nextOffset > offset).findFirst();
     }
 
+    /** The entry of a copy of this object. */
+    public RemoteObject under(String otherKey) {
+        return new RemoteObject(
+                otherKey, baseOffset, nextOffset, sizeBytes, indexBytes, producerBytes, maxTimestampMs, uploadedMs);
+    }
+
     public boolean isPage() {
         return key.endsWith(RemoteKeys.PAGE);
     }

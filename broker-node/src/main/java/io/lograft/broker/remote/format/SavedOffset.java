@@ -1,10 +1,14 @@
 package io.lograft.broker.remote.format;
 
-import io.lograft.broker.remote.store.StoreException;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Where a consumer group or a queue continues in a partition, as a backup has it.
@@ -12,31 +16,20 @@ import java.util.OptionalInt;
  * @param metadata the text that a consumer has committed with it; for a queue, see {@link #letterEpoch}
  */
 public record SavedOffset(String group, PartitionId partition, long offset, String metadata) {
-    public static byte[] encode(List<SavedOffset> offsets) {
-        return Envelope.OFFSETS.seal(out -> {
-            out.writeInt(offsets.size());
-            for (SavedOffset saved : offsets) {
-                Envelope.writeText(out, saved.group);
-                out.write(saved.partition.topic().toBytes());
-                out.writeInt(saved.partition.partition());
-                out.writeLong(saved.offset);
-                Envelope.writeText(out, saved.metadata);
-            }
-        });
+    void write(DataOutputStream out) throws IOException {
+        Envelope.writeText(out, group);
+        Envelope.writePartition(out, partition);
+        out.writeLong(offset);
+        Envelope.writeText(out, metadata);
     }
 
-    /** The key is needed only for messages. */
-    public static List<SavedOffset> decode(String key, byte[] bytes) throws StoreException {
-        return Envelope.OFFSETS.open(
-                key,
-                bytes,
-                whole -> Envelope.readList(
-                        whole,
-                        in -> new SavedOffset(
-                                Envelope.readText(in),
-                                new PartitionId(new TopicId(in.readLong(), in.readLong()), in.readInt()),
-                                in.readLong(),
-                                Envelope.readText(in))));
+    static SavedOffset read(DataInputStream in) throws IOException {
+        return new SavedOffset(Envelope.readText(in), Envelope.readPartition(in), in.readLong(), Envelope.readText(in));
+    }
+
+    /** The groups by name, each with its offsets in the given order. */
+    public static SortedMap<String, List<SavedOffset>> byGroup(List<SavedOffset> offsets) {
+        return offsets.stream().collect(Collectors.groupingBy(SavedOffset::group, TreeMap::new, Collectors.toList()));
     }
 
     /** With a {@link #letterEpoch}, which is saved in place of a consumer's text. */
@@ -47,9 +40,14 @@ public record SavedOffset(String group, PartitionId partition, long offset, Stri
 
     /** Of a queue's entry. If present, the entry is no start: it says how far the dead letters in the partition are redriven. */
     public OptionalInt letterEpoch() {
-        return metadata.matches("redriven:-?[0-9]{1,10}")
+        return metadata.matches("redriven:-?[0-9]{1,9}")
                 ? OptionalInt.of(Integer.parseInt(metadata.substring(metadata.indexOf(':') + 1)))
                 : OptionalInt.empty();
+    }
+
+    /** False for the position of a queue's redrives. */
+    public boolean isStart() {
+        return letterEpoch().isEmpty();
     }
 
     /** The same, but not beyond an end. */

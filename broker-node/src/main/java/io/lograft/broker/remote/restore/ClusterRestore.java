@@ -1,81 +1,136 @@
 package io.lograft.broker.remote.restore;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.lograft.access.AccessEntry;
-import io.lograft.access.AccessRule;
-import io.lograft.access.Quota;
-import io.lograft.access.StoredPassword;
-import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.restore.RestorePlan.PlannedTopic;
-import io.lograft.metadata.codec.CommandParts;
+import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
+import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
-import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.placement.TopicPlacement;
-import io.lograft.model.Amount;
-import io.lograft.model.TopicId;
+import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Fills an empty cluster from another one's backup. Each step skips what is there already, so a restore continues after
- * an interruption. Blocks, and throws {@link RestoreException}.
- *
- * @param ownUrl this broker's {@code remote.storage.url}
+ * Fills an empty cluster from another one's backup, by carrying out {@link ClusterRestoreSteps}. A restore that has lost
+ * its broker is continued by another. Owned by: the context's loop, but {@link #run} may be called by any thread.
  */
-public record ClusterRestore(RestoreContext context, Optional<String> ownUrl, RestoredOffsets offsets) {
+public final class ClusterRestore {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterRestore.class);
 
-    /** {@code access} stores users, ACLs and quotas in the caller's name. */
-    public RestoreClusterResponse run(
-            RestoreClusterRequest request, Function<List<AccessEntry>, CompletableFuture<CommandReply>> access) {
-        // An earlier run may have gone through another broker.
-        RestoreContext.accepted(context.quorum().apply(new MetadataCommand.NoOp()));
-        if (image().remote().origin().isEmpty()) {
-            refuse(RestoreRules.whyNotEmpty(image()));
+    /** If a restore still runs on another broker after all, the two only repeat each other's steps. */
+    private static final long ABANDONED_AFTER_MS = 30_000;
+
+    private static final long PATIENCE_MS_MAX = 600_000;
+
+    /** Stores users, ACLs and quotas in the name of the caller. */
+    public interface Access {
+        CompletableFuture<CommandReply> put(List<AccessEntry> entries);
+    }
+
+    private final RestoreContext context;
+    private final Optional<String> ownUrl;
+    private final RestoredOffsets offsets;
+
+    private CompletableFuture<?> lastRun = completedFuture(null);
+    private List<Integer> progress = List.of();
+    private long progressMs;
+    private long patienceMs = ABANDONED_AFTER_MS;
+
+    /** {@code ownUrl} is this broker's {@code remote.storage.url}. */
+    public ClusterRestore(RestoreContext context, Optional<String> ownUrl, RestoredOffsets offsets) {
+        this.context = context;
+        this.ownUrl = ownUrl;
+        this.offsets = offsets;
+    }
+
+    /** Begins when the restores before it on this broker are over. See {@link RestoreException#of} for its failures. */
+    public CompletableFuture<RestoreClusterResponse> run(RestoreClusterRequest request, Access access) {
+        return completedFuture(null).thenComposeAsync(nothing -> inTurn(request, access), context.loop());
+    }
+
+    private CompletableFuture<RestoreClusterResponse> inTurn(RestoreClusterRequest request, Access access) {
+        CompletableFuture<RestoreClusterResponse> run = lastRun.handle((before, failure) -> null)
+                .thenCompose(turn -> context.currentImage())
+                .thenCompose(image -> sourceOf(request, image))
+                .thenCompose(source -> image().remote()
+                                .origin()
+                                .filter(OriginRecord::isComplete)
+                                .isPresent()
+                        ? again(request, source)
+                        : ClusterBackup.read(context.bucket(), source)
+                                .thenCompose(backup -> restore(request, backup, access)));
+        lastRun = run;
+        return run;
+    }
+
+    /** To be called every few seconds. It never takes over the source's objects, as only an operator may decide that. */
+    public void continueIfAbandoned(BrokerId self) {
+        ClusterImage image = image();
+        long nowMs = context.clock().nowMs();
+        List<Integer> reached = image.remote().isBeingRestored() && lastRun.isDone()
+                ? List.of(image.topics().size(), image.remote().logs().size())
+                : List.of();
+        if (reached.isEmpty() || !reached.equals(progress)) {
+            progress = reached;
+            progressMs = nowMs;
+        } else if (nowMs - progressMs >= patienceMs && image.isFirstLive(self)) {
+            patienceMs = Math.min(2 * patienceMs, PATIENCE_MS_MAX);
+            progressMs = nowMs;
+            LOG.info("continuing the restore of this cluster, which has made no progress");
+            RestoreClusterRequest request = RestoreClusterRequest.newBuilder()
+                    .setUrl(ownUrl.orElse(""))
+                    .setExecute(true)
+                    .build();
+            var unused = inTurn(
+                            request,
+                            entries -> context.quorum().apply(new MetadataCommand.AlterAccess(entries, List.of())))
+                    .whenComplete(ClusterRestore::logOutcome);
         }
-        String source = new RestoreSource(ownUrl, context.bucket()).find(request.getUrl(), image());
-        refuse(RestoreRules.obstacle(image(), source));
-        if (image().remote().origin().filter(OriginRecord::isComplete).isPresent()) {
-            return again(request, source);
+    }
+
+    private static void logOutcome(RestoreClusterResponse report, Throwable failure) {
+        if (failure != null) {
+            RestoreException.of(failure)
+                    .ifPresentOrElse(
+                            refused ->
+                                    LOG.warn("the restore of this cluster is not complete: {}", refused.getMessage()),
+                            () -> LOG.warn("the restore of this cluster has failed", failure));
+            return;
         }
-        ClusterBackup backup = ClusterBackup.read(context.bucket(), source);
-        ClusterImage saved = backup.metadata().image();
-        // A clock that is behind the source's must not lead to epochs and producer ids that were used.
-        long wallMs = Math.max(context.clock().wallMs(), backup.metadata().timeMs());
-        RestorePlan plan = new RestorePlan(saved, StoredLog.ofCluster(context.bucket(), source), wallMs);
-        if (request.getExecute()) {
-            context.take(new RestoreStep.Begin(source, Restoration.nextProducerId(saved, wallMs)));
-            // The settings come first, as they may hold the topics' retention.
-            RestoredSettings missing = new RestoredSettings(saved, image());
-            missing.settings()
-                    .forEach(command -> RestoreContext.accepted(context.quorum().apply(command)));
-            missing.access().forEach(part -> RestoreContext.accepted(access.apply(part)));
-            createTopics(plan, saved);
-            restore(backup.groups(), offsets::commit);
-            restore(backup.queues(), offsets::start);
-            finish(request, saved);
-        }
-        return report(backup, plan, source);
+        LOG.info("restored from cluster {}", report.getSourceClusterId());
+        report.getNotesList().forEach(note -> LOG.warn("restore: {}", note));
+        report.getGroupsAtRiskList()
+                .forEach(group -> LOG.warn(
+                        "restore: {} may skip records whose output is lost: {}", group.getName(), group.getReason()));
     }
 
     private ClusterImage image() {
         return context.image().get();
+    }
+
+    private CompletableFuture<String> sourceOf(RestoreClusterRequest request, ClusterImage image) {
+        if (image.remote().origin().isEmpty()) {
+            refuse(RestoreRules.whyNotEmpty(image));
+        }
+        return new RestoreSource(ownUrl, context.bucket())
+                .find(request.getUrl(), image)
+                .thenApply(source -> {
+                    refuse(RestoreRules.obstacle(image(), source));
+                    return source;
+                });
     }
 
     private static void refuse(Optional<String> obstacle) {
@@ -85,121 +140,115 @@ public record ClusterRestore(RestoreContext context, Optional<String> ownUrl, Re
     }
 
     /** Nothing is restored twice, or what was deleted since would come back. */
-    private RestoreClusterResponse again(RestoreClusterRequest request, String source) {
-        if (request.getExecute()
+    private CompletableFuture<RestoreClusterResponse> again(RestoreClusterRequest request, String source) {
+        boolean takesOver = request.getExecute()
                 && request.getTakeOver()
-                && image().remote().takenOver().isEmpty()) {
-            finish(
-                    request,
-                    ClusterBackup.read(context.bucket(), source).metadata().image());
-        }
-        return state(source).setWasComplete(true).build();
+                && image().remote().takenOver().isEmpty();
+        CompletableFuture<Optional<String>> obstacle = takesOver
+                ? ClusterBackup.read(context.bucket(), source).thenCompose(backup -> takeOver(finderIn(backup)))
+                : completedFuture(Optional.empty());
+        return obstacle.thenApply(why -> RestoreReport.ofState(source, image())
+                .setWasComplete(true)
+                .addAllNotes(why.stream().toList())
+                .build());
     }
 
-    private void createTopics(RestorePlan plan, ClusterImage saved) {
-        List<PlannedTopic> missing = missing(plan.topics());
-        List<PlannedTopic> deleted = missing(plan.deletedTopics());
-        List<StoredLog> logs = new ArrayList<>();
-        List.of(missing, deleted).forEach(topics -> topics.forEach(topic -> logs.addAll(topic.logs())));
-        // A partition whose records have expired while the store was down has a start, but no manifest.
-        List<RemoteLogRecord> pointers = new ArrayList<>(saved.remote().logs());
-        pointers.removeIf(pointer -> pointer.hasManifest() || pointer.extent().endOffset() == 0);
-        context.bucket()
-                .each(logs, new ManifestCopy(context, saved.clusterId())::of)
-                .forEach(copy -> copy.ifPresent(pointers::add));
-        takeInParts(pointers, part -> new RestoreStep.Adopt(part, List.of()));
-        List<DeletedTopicRecord> markers =
-                deleted.stream().map(PlannedTopic::shape).toList();
-        takeInParts(markers, part -> new RestoreStep.Adopt(List.of(), part));
-        missing.forEach(topic -> context.take(
-                new RestoreStep.Create(topic.shape(), context.random().getAsLong())));
-    }
-
-    private List<PlannedTopic> missing(List<PlannedTopic> topics) {
-        return topics.stream()
-                .filter(topic -> RestoreRules.isNew(image(), topic.id()))
-                .toList();
-    }
-
-    private <T> void takeInParts(List<T> items, Function<List<T>, RestoreStep> step) {
-        CommandParts.of(items, part -> new MetadataCommand.RestoreFromStorage(step.apply(part)))
-                .forEach(part -> context.take(step.apply(part)));
-    }
-
-    /** An offset beyond the restored end would skip the records that are written next. */
-    private void restore(List<SavedOffset> saved, BiConsumer<String, List<SavedOffset>> coordinator) {
-        ClusterImage image = image();
-        Map<String, List<SavedOffset>> byGroup = saved.stream()
-                .filter(offset -> image.partition(offset.partition()).isPresent())
-                .map(offset -> offset.upTo(
-                        image.remote().log(offset.partition()).extent().endOffset()))
-                .collect(Collectors.groupingBy(SavedOffset::group, TreeMap::new, Collectors.toList()));
-        context.bucket().each(List.copyOf(byGroup.keySet()), group -> {
-            coordinator.accept(group, byGroup.get(group));
-            return group;
+    /** Answers with the reason if it must not. */
+    private CompletableFuture<Optional<String>> takeOver(LogFinder finder) {
+        return finder.all().thenApply(finder::obstacleToTakeOver).thenCompose(obstacle -> {
+            RestoreStep finish = new RestoreStep.Finish(finished(obstacle.isEmpty(), finder.saved()));
+            return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(finish)))
+                    .thenApply(done -> obstacle);
         });
     }
 
+    /** A clock that is behind the source's must not lead to epochs and producer ids that were used. */
+    private LogFinder finderIn(ClusterBackup backup) {
+        return new LogFinder(
+                context.bucket(),
+                backup.image(),
+                Math.max(context.clock().wallMs(), backup.metadata().timeMs()));
+    }
+
     /** The source may itself have taken over the objects of a cluster before it. */
-    private void finish(RestoreClusterRequest request, ClusterImage saved) {
+    private OriginRecord finished(boolean takesOver, ClusterImage saved) {
         List<String> takenOver = new ArrayList<>();
-        if (request.getTakeOver()) {
+        if (takesOver) {
             takenOver.add(saved.clusterId());
             takenOver.addAll(saved.remote().takenOver());
         }
-        long sinceMs = takenOver.isEmpty() ? 0 : context.clock().wallMs();
-        context.take(new RestoreStep.Finish(new OriginRecord(saved.clusterId(), true, takenOver, sinceMs)));
+        return new OriginRecord(
+                saved.clusterId(),
+                true,
+                takenOver,
+                takenOver.isEmpty() ? 0 : context.clock().wallMs());
     }
 
-    private RestoreClusterResponse.Builder state(String source) {
-        return RestoreClusterResponse.newBuilder()
-                .setSourceClusterId(source)
-                .setIsTakenOver(!image().remote().takenOver().isEmpty());
+    private CompletableFuture<RestoreClusterResponse> restore(
+            RestoreClusterRequest request, ClusterBackup backup, Access access) {
+        LogFinder finder = finderIn(backup);
+        return finder.all().thenCompose(found -> {
+            RestorePlan plan = new RestorePlan(backup.image(), found, finder.wallMs());
+            Optional<String> obstacle = finder.obstacleToTakeOver(found).filter(why -> request.getTakeOver());
+            ClusterRestoreSteps steps = new ClusterRestoreSteps(
+                    backup,
+                    plan,
+                    () -> finished(request.getTakeOver() && obstacle.isEmpty(), backup.image()),
+                    Restoration.nextProducerId(backup.image(), finder.wallMs()),
+                    context.random());
+            Run run = new Run(steps, new ManifestCopy(context, finder), access);
+            CompletableFuture<Void> done = request.getExecute() ? Turns.repeat(run::takeStep) : completedFuture(null);
+            return done.thenApply(nothing -> RestoreReport.ofCluster(backup, plan, steps.offsetPlan(image()), image())
+                    .addAllNotes(steps.notes())
+                    .addAllNotes(obstacle.stream().toList())
+                    .build());
+        });
     }
 
-    private RestoreClusterResponse report(ClusterBackup backup, RestorePlan plan, String source) {
-        Collection<AccessEntry> access = backup.metadata().image().access().values();
-        Set<TopicId> ids = plan.topics().stream().map(PlannedTopic::id).collect(Collectors.toSet());
-        RestoreClusterResponse.Builder report = state(source)
-                .setMetadataSavedMs(backup.metadata().timeMs())
-                .setOffsetsSavedMs(backup.offsetsMs())
-                .setUserCount((int) access.stream()
-                        .filter(StoredPassword.class::isInstance)
-                        .map(entry -> ((StoredPassword) entry).user())
-                        .distinct()
-                        .count())
-                .setAclCount((int)
-                        access.stream().filter(AccessRule.class::isInstance).count())
-                .setQuotaCount(
-                        (int) access.stream().filter(Quota.class::isInstance).count())
-                .setGroupCount(groupCount(backup.groups(), ids))
-                .setQueueCount(groupCount(backup.queues(), ids))
-                .addAllNotes(backup.notes())
-                .addAllNotes(plan.notes());
-        int liveCount = TopicPlacement.candidates(image()).size();
-        List<String> reduced = new ArrayList<>();
-        for (PlannedTopic topic : plan.topics()) {
-            int replicaCount = Math.min(topic.shape().replicationFactor(), liveCount);
-            report.addTopics(TopicRestore.summary(
-                            topic.shape(),
-                            topic.logs().stream().map(StoredLog::pointer).toList())
-                    .setReplicationFactor(replicaCount));
-            if (replicaCount < topic.shape().replicationFactor()) {
-                reduced.add(topic.shape().topic().name());
-            }
+    /** One attempt, which takes one step at a time. */
+    private final class Run {
+        private final ClusterRestoreSteps steps;
+        private final ManifestCopy copies;
+        private final Access access;
+
+        Run(ClusterRestoreSteps steps, ManifestCopy copies, Access access) {
+            this.steps = steps;
+            this.copies = copies;
+            this.access = access;
         }
-        if (!reduced.isEmpty()) {
-            report.addNotes("only " + Amount.present(liveCount, "broker")
-                    + " live, so these topics get fewer replicas than they had: " + Amount.some(reduced));
-        }
-        return report.build();
-    }
 
-    private static int groupCount(List<SavedOffset> offsets, Set<TopicId> topics) {
-        return (int) offsets.stream()
-                .filter(offset -> topics.contains(offset.partition().topic()))
-                .map(SavedOffset::group)
-                .distinct()
-                .count();
+        /** False once there is none left. */
+        CompletableFuture<Boolean> takeStep() {
+            Step step = steps.next(image());
+            CompletableFuture<Void> done = switch (step) {
+                case Step.Decide(MetadataCommand command) ->
+                    context.accepted(context.quorum().apply(command));
+                case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));
+                case Step.CopyManifests(List<StoredLog> logs) ->
+                    Turns.each(logs, BucketReader.WIDTH, copies::of)
+                            .thenAccept(pointers -> steps.copied(
+                                    pointers.stream().flatMap(Optional::stream).toList()));
+                case Step.GiveOffsets(List<Offsets> all) ->
+                    Turns.each(all, BucketReader.WIDTH, this::give).thenAccept(refusals -> {
+                        for (int i = 0; i < all.size(); i++) {
+                            if (refusals.get(i).isPresent()) {
+                                steps.refused(all.get(i), refusals.get(i).get());
+                            }
+                        }
+                    });
+                case Step.Done() -> completedFuture(null);
+            };
+            return done.thenApply(nothing -> !(step instanceof Step.Done));
+        }
+
+        /** Answers with the coordinator's refusal, if there is one. */
+        private CompletableFuture<Optional<RestoreException>> give(Offsets one) {
+            return (one.isQueue()
+                            ? offsets.start(one.name(), one.offsets())
+                            : offsets.commit(one.name(), one.offsets()))
+                    .handle((done, failure) -> Optional.ofNullable(failure)
+                            .map(failed ->
+                                    RestoreException.of(failed).orElseThrow(() -> new CompletionException(failed))));
+        }
     }
 }

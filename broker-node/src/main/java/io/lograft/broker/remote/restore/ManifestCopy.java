@@ -1,56 +1,110 @@
 package io.lograft.broker.remote.restore;
 
-import static io.lograft.broker.remote.restore.RestoreException.await;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.Manifest;
 import io.lograft.broker.remote.format.ManifestCodec;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Gives a restored partition a manifest and pages of its own, which name the source's objects. A source that still runs
- * deletes its manifest after each upload.
+ * deletes its manifest after each upload. For one restore, whose copies of objects it takes one at a time.
  */
-record ManifestCopy(RestoreContext context, String source) {
+final class ManifestCopy {
+    private final RestoreContext context;
+    private final LogFinder finder;
+    private final AtomicReference<CompletableFuture<?>> lastCopy = new AtomicReference<>(completedFuture(null));
 
-    /** The pointer to the copy; empty if the source has given up its objects since the plan was made. */
-    Optional<RemoteLogRecord> of(StoredLog planned) {
-        BucketReader bucket = context.bucket();
-        String own = RemoteKeys.ofPartition(context.image().get().clusterId(), planned.id());
-        return StoredLog.among(bucket, bucket.list(RemoteKeys.ofPartition(source, planned.id())))
-                .map(newest -> copy(
-                        await(bucket.downloads().manifest(newest.pointer().manifestKey())),
-                        new RemoteKeys(own, planned.leaderEpoch())));
+    ManifestCopy(RestoreContext context, LogFinder finder) {
+        this.context = context;
+        this.finder = finder;
     }
 
-    private RemoteLogRecord copy(Manifest manifest, RemoteKeys keys) {
-        Manifest copy = new Manifest(
-                manifest.id(),
-                manifest.generation(),
-                manifest.topic(),
-                manifest.extent(),
-                manifest.tombstonesNeededFrom(),
-                manifest.entries().stream()
-                        .map(entry -> entry.isPage() ? copyPage(entry, keys) : entry)
-                        .toList());
-        return copy.pointer(put(keys, RemoteKeys.MANIFEST, copy.generation(), ManifestCodec.encode(copy)));
+    /** The pointer to the copy; empty if the source has given up its objects since the plan was made. */
+    CompletableFuture<Optional<RemoteLogRecord>> of(StoredLog planned) {
+        String own = RemoteKeys.ofPartition(context.image().get().clusterId(), planned.id());
+        RemoteKeys keys = new RemoteKeys(own, planned.leaderEpoch());
+        return store().listAll(RemoteKeys.ofPartition(finder.saved().clusterId(), planned.id()))
+                .thenCompose(listed -> finder.among(planned.id(), listed)
+                        .thenCompose(found -> found.log()
+                                .map(newest -> copy(newest, listed, keys).thenApply(Optional::of))
+                                .orElseGet(() -> completedFuture(Optional.empty()))));
+    }
+
+    private CompletableFuture<RemoteLogRecord> copy(StoredLog log, List<Listed> listed, RemoteKeys keys) {
+        CompletableFuture<Manifest> source = log.rebuilt()
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() ->
+                        context.bucket().downloads().manifest(log.pointer().manifestKey()));
+        return source.thenCompose(manifest -> Turns.each(manifest.entries(), 1, entry -> {
+                    if (entry.isPage()) {
+                        return copyPage(entry, keys);
+                    }
+                    return entry.equals(manifest.entries().getLast()) && mayBeUncommitted(log, manifest, listed)
+                            ? copyObject(entry, keys)
+                            : completedFuture(entry);
+                })
+                .thenCompose(entries -> {
+                    Manifest copy = new Manifest(
+                            manifest.id(),
+                            manifest.generation(),
+                            manifest.topic(),
+                            manifest.extent(),
+                            manifest.tombstonesNeededFrom(),
+                            entries);
+                    return put(keys, RemoteKeys.MANIFEST, copy.generation(), ManifestCodec.encode(copy))
+                            .thenApply(copy::pointer);
+                }));
+    }
+
+    /**
+     * A source that comes back deletes the object of an upload that it has not committed. A manifest is swept only after
+     * the next one is committed, so one that follows an earlier upload and stands alone was committed.
+     */
+    private boolean mayBeUncommitted(StoredLog log, Manifest manifest, List<Listed> listed) {
+        boolean hasReplacedOthers = log.rebuilt().isEmpty()
+                && manifest.entries().size() > 1
+                && StoredManifests.ofKind(listed, RemoteKeys.MANIFEST).size() == 1;
+        return !hasReplacedOthers
+                && !log.pointer().equals(finder.saved().remote().log(log.id()));
+    }
+
+    /** An object is in memory as a whole, so the copies wait for each other. One that is lost keeps its entry. */
+    private CompletableFuture<RemoteObject> copyObject(RemoteObject object, RemoteKeys keys) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        return lastCopy.getAndSet(over)
+                .thenCompose(turn -> Downloads.unlessLost(store().get(object.key())))
+                .thenCompose(bytes -> bytes.map(whole -> put(keys, RemoteKeys.OBJECT, object.baseOffset(), whole)
+                                .thenApply(object::under))
+                        .orElseGet(() -> completedFuture(object)))
+                .whenComplete((copy, failure) -> over.complete(null));
     }
 
     /** A page that is lost keeps its entry, so that its readers get an error that names it. */
-    private RemoteObject copyPage(RemoteObject page, RemoteKeys keys) {
-        return StoredLog.page(context.bucket(), page)
-                .map(objects -> RemoteObject.page(
-                        put(keys, RemoteKeys.PAGE, page.baseOffset(), ManifestCodec.encodePage(objects)), objects))
-                .orElse(page);
+    private CompletableFuture<RemoteObject> copyPage(RemoteObject page, RemoteKeys keys) {
+        return StoredManifests.objectsOf(context.bucket(), page)
+                .thenCompose(found -> found.map(objects -> put(
+                                        keys, RemoteKeys.PAGE, page.baseOffset(), ManifestCodec.encodePage(objects))
+                                .thenApply(key -> RemoteObject.page(key, objects)))
+                        .orElseGet(() -> completedFuture(page)));
     }
 
-    private String put(RemoteKeys keys, String kind, long number, byte[] bytes) {
+    private CompletableFuture<String> put(RemoteKeys keys, String kind, long number, byte[] bytes) {
         String key = keys.key(kind, number, context.random().getAsLong());
-        await(context.bucket().store().put(key, List.of(ByteBuffer.wrap(bytes))));
-        return key;
+        return store().put(key, List.of(ByteBuffer.wrap(bytes))).thenApply(done -> key);
+    }
+
+    private StoreCalls store() {
+        return context.bucket().store();
     }
 }

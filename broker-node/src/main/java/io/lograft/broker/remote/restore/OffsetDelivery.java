@@ -1,20 +1,18 @@
 package io.lograft.broker.remote.restore;
 
-import static io.lograft.broker.remote.restore.RestoreException.await;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.lograft.broker.concurrent.EventLoop;
+import io.grpc.stub.StreamObserver;
 import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.service.ShareGroups;
-import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -34,15 +32,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/**
- * Takes saved offsets to the coordinators, on whichever brokers they are.
- *
- * @param timers time the pauses between attempts
- */
+/** Takes saved offsets to the coordinators, on whichever brokers they are. */
 public record OffsetDelivery(
-        ShareGroups local, Function<BrokerId, Optional<? extends Channel>> channels, EventLoop timers)
+        ShareGroups local, Function<BrokerId, Optional<? extends Channel>> channels, RestoreContext context)
         implements RestoredOffsets {
     private static final long CALL_MS = 30_000;
     private static final long PAUSE_MS = 200;
@@ -51,17 +46,17 @@ public record OffsetDelivery(
     private static final long PATIENCE_MS = 120_000;
 
     @Override
-    public void commit(String group, List<SavedOffset> offsets) {
-        patiently("group " + TopicRules.abbreviate(group), () -> commitMissing(group, offsets));
-    }
-
-    private void commitMissing(String group, List<SavedOffset> offsets) {
+    public CompletableFuture<Void> commit(String group, List<SavedOffset> offsets) {
         FetchOffsetsRequest question =
                 FetchOffsetsRequest.newBuilder().setGroupId(group).build();
-        Set<PartitionId> present =
-                ask(group, GroupServiceGrpc.getFetchOffsetsMethod(), question).getOffsetsList().stream()
-                        .map(offset -> new PartitionId(WireBytes.topicId(offset.getTopicId()), offset.getPartition()))
-                        .collect(Collectors.toSet());
+        return patiently(() -> ask(group, GroupServiceGrpc.getFetchOffsetsMethod(), question)
+                .thenCompose(present -> commitMissing(group, offsets, present.getOffsetsList())));
+    }
+
+    private CompletableFuture<Void> commitMissing(String group, List<SavedOffset> offsets, List<CommittedOffset> has) {
+        Set<PartitionId> present = has.stream()
+                .map(offset -> new PartitionId(WireBytes.topicId(offset.getTopicId()), offset.getPartition()))
+                .collect(Collectors.toSet());
         CommitOffsetsRequest.Builder commit =
                 CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
         offsets.stream()
@@ -72,49 +67,63 @@ public record OffsetDelivery(
                         .setOffset(saved.offset())
                         .setMetadata(saved.metadata()));
         if (commit.getOffsetsCount() == 0) {
-            return;
+            return completedFuture(null);
         }
-        for (CommittedOffset result : ask(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
-                .getResultsList()) {
-            if (result.hasFailure()) {
-                throw new RestoreException(
-                        ErrorCodes.fromProto(result.getFailure().getCode()),
-                        result.getFailure().getMessage());
-            }
-        }
+        return ask(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
+                .thenAccept(answer -> {
+                    for (CommittedOffset result : answer.getResultsList()) {
+                        if (result.hasFailure()) {
+                            throw new RestoreException(
+                                    ErrorCodes.fromProto(result.getFailure().getCode()),
+                                    result.getFailure().getMessage());
+                        }
+                    }
+                });
     }
 
     @Override
-    public void start(String queue, List<SavedOffset> offsets) {
-        String subject = "queue " + TopicRules.abbreviate(queue);
+    public CompletableFuture<Void> start(String queue, List<SavedOffset> offsets) {
         CreateQueueRequest create =
                 CreateQueueRequest.newBuilder().setQueue(queue).build();
-        patiently(subject, () -> ask(queue, QueueServiceGrpc.getCreateQueueMethod(), create));
-        for (SavedOffset saved : offsets) {
-            patiently(subject, () -> {
-                if (saved.letterEpoch().isPresent()) {
-                    LetterPlace next = new LetterPlace(saved.letterEpoch().getAsInt(), saved.offset());
-                    accepted(await(local.queues().restoreRedrive(queue, saved.partition(), next)));
-                } else if (!command(saved, new QueueCommand.Describe()).status().isStarted()) {
-                    command(saved, new QueueCommand.Reset(saved.offset()));
-                }
-            });
+        return patiently(() -> ask(queue, QueueServiceGrpc.getCreateQueueMethod(), create))
+                .thenCompose(created -> Turns.each(offsets, 1, saved -> patiently(() -> setUnlessPresent(saved))))
+                .thenApply(all -> null);
+    }
+
+    private CompletableFuture<QueueReport> setUnlessPresent(SavedOffset saved) {
+        if (!saved.isStart()) {
+            LetterPlace next = new LetterPlace(saved.letterEpoch().getAsInt(), saved.offset());
+            return accepted(local.queues().restoreRedrive(saved.group(), saved.partition(), next));
         }
+        return command(saved, new QueueCommand.Describe())
+                .thenCompose(present -> present.status().isStarted()
+                        ? completedFuture(present)
+                        : command(saved, new QueueCommand.Reset(saved.offset())));
     }
 
-    private QueueReport command(SavedOffset saved, QueueCommand command) {
-        return accepted(await(local.queues().command(saved.group(), saved.partition(), command)));
+    private CompletableFuture<QueueReport> command(SavedOffset saved, QueueCommand command) {
+        return accepted(local.queues().command(saved.group(), saved.partition(), command));
     }
 
-    private static QueueReport accepted(QueueReport report) {
-        if (report.error() != ErrorCode.NONE) {
-            throw new RestoreException(report.error(), report.message());
-        }
-        return report;
+    private CompletableFuture<QueueReport> accepted(CompletableFuture<QueueReport> answer) {
+        return answer.thenApplyAsync(
+                report -> {
+                    if (report.error() != ErrorCode.NONE) {
+                        throw new RestoreException(report.error(), report.message());
+                    }
+                    return report;
+                },
+                context.work());
     }
 
-    private <Q, R> R ask(String group, MethodDescriptor<Q, R> method, Q request) {
-        Channel channel = switch (await(local.groups().find(group))) {
+    private <Q, R> CompletableFuture<R> ask(String group, MethodDescriptor<Q, R> method, Q request) {
+        return local.groups()
+                .find(group)
+                .thenComposeAsync(location -> call(channelTo(location), method, request), context.work());
+    }
+
+    private Channel channelTo(CoordinatorLocation location) {
+        return switch (location) {
             case CoordinatorLocation.Found(BrokerId broker) ->
                 channels.apply(broker)
                         .orElseThrow(() ->
@@ -122,30 +131,42 @@ public record OffsetDelivery(
             case CoordinatorLocation.Missing(ErrorCode code, String message) ->
                 throw new RestoreException(code, message);
         };
-        try {
-            return ClientCalls.blockingUnaryCall(
-                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(CALL_MS, TimeUnit.MILLISECONDS), request);
-        } catch (StatusRuntimeException failed) {
-            RemoteError error = GrpcErrors.of(failed);
-            throw new RestoreException(error.code(), error.message());
-        }
     }
 
-    private void patiently(String subject, Runnable attempt) {
-        long deadlineMs = timers.clock().nowMs() + PATIENCE_MS;
-        while (true) {
-            try {
-                attempt.run();
-                return;
-            } catch (RestoreException refused) {
-                if (!refused.code().isRetriable() || timers.clock().nowMs() >= deadlineMs) {
-                    throw new RestoreException(
-                            "the offsets of " + subject + " are not restored: " + refused.getMessage(), refused);
-                }
+    private <Q, R> CompletableFuture<R> call(Channel channel, MethodDescriptor<Q, R> method, Q request) {
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MS, TimeUnit.MILLISECONDS);
+        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<R>() {
+            @Override
+            public void onNext(R response) {
+                context.work().execute(() -> answer.complete(response));
             }
-            CompletableFuture<Void> pause = new CompletableFuture<>();
-            timers.schedule(PAUSE_MS, () -> pause.complete(null));
-            await(pause);
-        }
+
+            @Override
+            public void onError(Throwable failed) {
+                RemoteError error = GrpcErrors.of(failed);
+                context.work()
+                        .execute(() ->
+                                answer.completeExceptionally(new RestoreException(error.code(), error.message())));
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return answer;
+    }
+
+    private CompletableFuture<Void> patiently(Supplier<CompletableFuture<?>> attempt) {
+        long deadlineMs = context.clock().nowMs() + PATIENCE_MS;
+        return Turns.repeat(() -> attempt.get().thenApply(done -> false).exceptionallyCompose(failure -> {
+            boolean isPassing = RestoreException.of(failure)
+                    .filter(refused -> refused.code().isRetriable())
+                    .isPresent();
+            return isPassing && context.clock().nowMs() < deadlineMs
+                    ? RestoreContext.pauses(context.loop(), context.work())
+                            .apply(PAUSE_MS)
+                            .thenApply(over -> true)
+                    : CompletableFuture.failedFuture(failure);
+        }));
     }
 }

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -13,6 +14,7 @@ import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -34,16 +36,19 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
                         .anyMatch(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY);
     }
 
-    /** Changes nothing in the store. Throws {@link RestoreException} if it cannot be read. */
+    /** Blocks, and changes nothing in the store. Throws {@link RestoreException} if it cannot be read. */
     public static PointerRecovery of(ClusterImage old, BucketReader bucket) {
-        if (isNeeded(old) && !bucket.hasKeys(old.clusterId() + "/")) {
+        if (isNeeded(old) && !RestoreException.await(bucket.hasKeys(old.clusterId() + "/"))) {
             throw new RestoreException(
                     "remote storage has nothing of cluster " + old.clusterId() + "; check remote.storage.url");
         }
+        List<Optional<StoredLog>> logs = RestoreException.await(bucket.eachPartition(
+                old.clusterId(),
+                (id, keys) -> StoredManifests.among(bucket, keys).thenApply(found -> checked(old, id, keys, found))));
         List<MetadataRecord> records = new ArrayList<>();
         SortedSet<String> notes = new TreeSet<>();
         Set<PartitionId> stored = new HashSet<>();
-        for (StoredLog log : StoredLog.ofCluster(bucket, old.clusterId())) {
+        for (StoredLog log : logs.stream().flatMap(Optional::stream).toList()) {
             stored.add(log.id());
             if (RestoreRules.isNew(old, log.id().topic())) {
                 notes.add("these metadata lack topic " + log.topic().name()
@@ -60,7 +65,6 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
         }
         for (RemoteLogRecord pointer : old.remote().logs()) {
             if (pointer.hasManifest() && !stored.contains(pointer.id()) && !isPurging(old, pointer.id())) {
-                requireNoKeys(old, bucket, pointer.id());
                 records.add(new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", RemoteExtent.NONE));
                 notes.add(old.nameOf(pointer.id()) + " has no records in remote storage any more");
             }
@@ -79,13 +83,20 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
     }
 
     /** Objects whose manifest is lost would be swept, though they may be the only copy of their records. */
-    private static void requireNoKeys(ClusterImage old, BucketReader bucket, PartitionId id) {
-        String prefix = RemoteKeys.ofPartition(old.clusterId(), id);
-        if (bucket.hasKeys(prefix)) {
-            throw new RestoreException(old.nameOf(id)
-                    + " has objects but no manifest; to go on without their records, move the keys below " + prefix
-                    + " away");
+    private static Optional<StoredLog> checked(
+            ClusterImage old, PartitionId id, List<ObjectStore.Listed> keys, StoredManifests found) {
+        RemoteLogRecord known = old.remote().log(id);
+        // These metadata may be older than the partition's first upload.
+        boolean mayHaveUploaded = known.generation() == 0
+                && !RestoreRules.isNew(old, id.topic())
+                && !StoredManifests.ofKind(keys, RemoteKeys.OBJECT).isEmpty();
+        boolean isAtStake = (known.hasManifest() || mayHaveUploaded) && !isPurging(old, id);
+        if (found.chosen().isEmpty() && (isAtStake || found.unreadable().isPresent())) {
+            throw new RestoreException(found.unreadable().orElse(old.nameOf(id) + " has objects but no manifest")
+                    + "; to go on without this partition's records, move the keys below "
+                    + RemoteKeys.ofPartition(old.clusterId(), id) + " away");
         }
+        return found.chosen();
     }
 
     private static List<String> notesOn(ClusterImage old, StoredLog log) {

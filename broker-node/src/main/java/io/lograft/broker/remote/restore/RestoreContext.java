@@ -1,36 +1,57 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What restores use of the broker. Safe for use by several threads.
+ * What restores use of the broker. Nothing in a restore blocks. Safe for use by several threads.
  *
  * @param quorum completes once this broker's image has the change, and never exceptionally
+ * @param loop has the timers
+ * @param work continues after each answer, as planning takes a while in a large cluster
  */
 public record RestoreContext(
         Supplier<ClusterImage> image,
         Function<MetadataCommand, CompletableFuture<CommandReply>> quorum,
         BucketReader bucket,
-        Clock clock,
+        EventLoop loop,
+        Executor work,
         LongSupplier random) {
-
-    /** Waits for the quorum, and throws its refusal. */
-    void take(RestoreStep step) {
-        accepted(quorum.apply(new MetadataCommand.RestoreFromStorage(step)));
+    /** Completes on {@code work} after so many milliseconds. */
+    public static LongFunction<CompletableFuture<Void>> pauses(EventLoop loop, Executor work) {
+        return pauseMs -> {
+            CompletableFuture<Void> over = new CompletableFuture<>();
+            loop.schedule(pauseMs, () -> work.execute(() -> over.complete(null)));
+            return over;
+        };
     }
 
-    static void accepted(CompletableFuture<CommandReply> answer) {
-        CommandReply reply = RestoreException.await(answer);
-        if (!reply.isOk()) {
-            throw new RestoreException(reply.error(), reply.message());
-        }
+    Clock clock() {
+        return loop.clock();
+    }
+
+    /** Gives metadata that have everything that was decided before, also through other brokers. */
+    CompletableFuture<ClusterImage> currentImage() {
+        return accepted(quorum.apply(new MetadataCommand.NoOp())).thenApply(done -> image.get());
+    }
+
+    /** Fails with the quorum's refusal. */
+    CompletableFuture<Void> accepted(CompletableFuture<CommandReply> answer) {
+        return answer.thenAcceptAsync(
+                reply -> {
+                    if (!reply.isOk()) {
+                        throw new RestoreException(reply.error(), reply.message());
+                    }
+                },
+                work);
     }
 }

@@ -2,8 +2,9 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.model.ErrorCode;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** A restore is refused, or cannot go on. The message is one line for the operator. */
 public final class RestoreException extends RuntimeException {
@@ -29,24 +30,21 @@ public final class RestoreException extends RuntimeException {
         return code;
     }
 
-    /** True if the store works, and an object in it is missing or damaged. */
-    boolean isLoss() {
-        return getCause() instanceof StoreException failure && failure.kind() != StoreException.Kind.UNAVAILABLE;
+    /** The failure of a future, with one of the store turned into one of the restore; empty if it is unforeseen. */
+    public static Optional<RestoreException> of(Throwable failure) {
+        return switch (StoreException.unwrap(failure)) {
+            case RestoreException known -> Optional.of(known);
+            case StoreException store -> Optional.of(new RestoreException(store.getMessage(), store));
+            default -> Optional.empty();
+        };
     }
 
-    /** Waits for an answer, and throws a failure of the store as one of the restore. */
-    static <T> T await(Future<T> answer) {
+    /** Waits for a result, for callers that may block. */
+    public static <T> T await(CompletableFuture<T> result) {
         try {
-            return answer.get();
-        } catch (ExecutionException failed) {
-            throw switch (failed.getCause()) {
-                case RestoreException known -> known;
-                case StoreException store -> new RestoreException(store.getMessage(), store);
-                default -> new IllegalStateException("a step of a restore has failed unexpectedly", failed);
-            };
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new RestoreException("the restore was interrupted", stopped);
+            return result.join();
+        } catch (CompletionException failed) {
+            throw of(failed).orElseThrow(() -> failed);
         }
     }
 }

@@ -3,7 +3,9 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.format.Manifest;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.Restoration;
@@ -19,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -39,26 +40,17 @@ final class RestorePlan {
     private final List<PlannedTopic> deletedTopics = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    RestorePlan(ClusterImage saved, List<StoredLog> stored, long wallMs) {
+    RestorePlan(ClusterImage saved, List<LogFinder.Found> found, long wallMs) {
         this.saved = saved;
         this.epochMin = Restoration.epochAt(wallMs);
-        Map<TopicId, List<StoredLog>> logs = stored.stream()
+        Map<TopicId, List<StoredLog>> logs = found.stream()
+                .flatMap(one -> one.log().stream())
                 .filter(log -> !log.isGivenUpIn(saved))
                 .collect(Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
         for (TopicImage topic : saved.topics()) {
             List<StoredLog> own = Optional.ofNullable(logs.remove(topic.id())).orElse(List.of());
             if (!topic.internal()) {
-                int replicaCount =
-                        Math.max(topic.replicationFactor(), topic.growth().wantedReplicaCount());
-                add(
-                        new DeletedTopicRecord(
-                                topic.toRecord(),
-                                topic.partitions().size(),
-                                replicaCount,
-                                0,
-                                false,
-                                RestoreRules.nextEpoch(topic)),
-                        own);
+                add(RestoreRules.shapeOf(topic), own);
             }
         }
         for (DeletedTopicRecord deleted : saved.remote().deletedTopics().values()) {
@@ -67,7 +59,7 @@ final class RestorePlan {
             deletedTopics.add(planned(deleted, deleted.isPurging() ? List.of() : own));
         }
         logs.values().forEach(this::addUnknown);
-        noteLostManifests(stored);
+        found.forEach(one -> notes.addAll(one.notes()));
         noteWhatIsLeftOut();
     }
 
@@ -117,19 +109,6 @@ final class RestorePlan {
         add(new DeletedTopicRecord(record, topic.partitionCount(), topic.replicationFactor(), 0, false, 0), logs);
     }
 
-    private void noteLostManifests(List<StoredLog> stored) {
-        Set<PartitionId> found = stored.stream().map(StoredLog::id).collect(Collectors.toSet());
-        List<String> lost = saved.remote().logs().stream()
-                .filter(pointer -> pointer.extent().hasRecords() && !found.contains(pointer.id()))
-                .filter(pointer -> saved.partition(pointer.id()).isPresent())
-                .map(pointer -> saved.nameOf(pointer.id()))
-                .toList();
-        if (!lost.isEmpty()) {
-            notes.add("these partitions had uploaded records, but have no manifest, so they come back empty and"
-                    + " --take-over deletes their objects: " + Amount.some(lost));
-        }
-    }
-
     private void noteWhatIsLeftOut() {
         List<String> mirrored = saved.topics().stream()
                 .filter(topic -> saved.mirrors().readOnlyLink(topic.id()).isPresent())
@@ -153,6 +132,19 @@ final class RestorePlan {
     /** By name. */
     List<PlannedTopic> topics() {
         return List.copyOf(topics.values());
+    }
+
+    /** Where the partitions of those topics begin and end. A partition that is missing here is not restored. */
+    SortedMap<PartitionId, RemoteExtent> extents() {
+        SortedMap<PartitionId, RemoteExtent> extents = new TreeMap<>();
+        for (PlannedTopic topic : topics.values()) {
+            for (int partition = 0; partition < topic.shape().partitionCount(); partition++) {
+                RemoteLogRecord known = saved.remote().log(new PartitionId(topic.id(), partition));
+                extents.put(known.id(), known.hasManifest() ? RemoteExtent.NONE : known.extent());
+            }
+            topic.logs().forEach(log -> extents.put(log.id(), log.pointer().extent()));
+        }
+        return extents;
     }
 
     /** They come back as deleted topics. */

@@ -1,14 +1,13 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -20,19 +19,28 @@ import java.util.stream.Collectors;
 record RestoreSource(Optional<String> ownUrl, BucketReader bucket) {
 
     /** The id of the cluster. */
-    String find(String url, ClusterImage image) {
+    CompletableFuture<String> find(String url, ClusterImage image) {
         Optional<String> named = namedIn(url);
         Optional<String> begun = image.remote().origin().map(OriginRecord::source);
         if (begun.isPresent() && (named.isEmpty() || named.equals(begun))) {
-            return begun.get();
+            return CompletableFuture.completedFuture(begun.get());
         }
         SortedMap<String, Long> backups = new TreeMap<>();
-        for (String id : bucket.directories()) {
-            if (!id.equals(image.clusterId()) && named.orElse(id).equals(id)) {
-                List<BackupKeys.Version> versions = ClusterBackup.versions(bucket, id);
-                versions.forEach(version -> backups.put(id, version.timeMs()));
-            }
-        }
+        return bucket.directories()
+                .thenApply(ids -> ids.stream()
+                        .filter(id -> !id.equals(image.clusterId())
+                                && named.orElse(id).equals(id))
+                        .toList())
+                .thenCompose(ids -> Turns.each(
+                        ids,
+                        1,
+                        id -> ClusterBackup.versions(bucket, id)
+                                .thenAccept(
+                                        versions -> versions.forEach(version -> backups.put(id, version.timeMs())))))
+                .thenApply(all -> theOnly(backups, named));
+    }
+
+    private String theOnly(SortedMap<String, Long> backups, Optional<String> named) {
         if (backups.isEmpty()) {
             throw new RestoreException(ownUrl.orElseThrow() + " has no backup of "
                     + (named.isPresent() ? "another cluster with that id" : "another cluster"));

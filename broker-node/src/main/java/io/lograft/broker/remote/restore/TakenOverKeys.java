@@ -1,28 +1,31 @@
 package io.lograft.broker.remote.restore;
 
-import static io.lograft.broker.remote.restore.RestoreException.await;
-
 import io.lograft.broker.concurrent.GracePeriod;
 import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes, once a day, what the clusters that were taken over have left: their backups, and the keys that this cluster's
- * manifests no longer name. No later manifest can name such a key again, so this needs no leader. For one thread.
+ * Deletes, once a day, what the clusters that were taken over have left: their backups, and the objects whose records this
+ * cluster has deleted or uploaded again. No later manifest can name such a key, so this needs no leader. Owned by: the
+ * context's loop.
  */
 public final class TakenOverKeys {
     private static final Logger LOG = LoggerFactory.getLogger(TakenOverKeys.class);
@@ -44,13 +47,20 @@ public final class TakenOverKeys {
         this.delayMs = delayMs;
     }
 
-    /** Begins a sweep on a thread that may block, unless one is under way. */
-    public void sweepIfDue(Executor thread) {
+    /** Begins a sweep, unless one is under way. */
+    public void sweepIfDue() {
         if (isDue()) {
             sweepAtMs = Long.MAX_VALUE;
-            thread.execute(() -> {
-                long pauseMs = sweep() ? SWEEP_EVERY_MS : RETRY_MS;
-                sweepAtMs = context.clock().nowMs() + pauseMs;
+            var unused = sweep().whenComplete((isDone, failure) -> {
+                if (failure != null) {
+                    RestoreException.of(failure)
+                            .ifPresentOrElse(
+                                    failed -> LOG.warn(
+                                            "cannot delete the objects that were taken over yet: {}",
+                                            failed.getMessage()),
+                                    () -> LOG.warn("deleting the objects that were taken over has failed", failure));
+                }
+                sweepAtMs = context.clock().nowMs() + (failure == null && isDone ? SWEEP_EVERY_MS : RETRY_MS);
             });
         }
     }
@@ -69,62 +79,71 @@ public final class TakenOverKeys {
     }
 
     /** False if it has to be repeated. */
-    private boolean sweep() {
+    private CompletableFuture<Boolean> sweep() {
         ClusterImage image = context.image().get();
-        try {
-            if (!isTakeOverBackedUp(image.clusterId())) {
-                return false;
-            }
-            for (String cluster : image.remote().takenOver()) {
-                delete(context.bucket().list(BackupKeys.ofCluster(cluster)));
-                context.bucket().eachPartition(cluster, this::sweepPartition);
-            }
-            return true;
-        } catch (RestoreException failed) {
-            LOG.warn("cannot delete the objects that were taken over yet: {}", failed.getMessage());
-            return false;
-        }
+        return isTakeOverBackedUp(image.clusterId())
+                .thenCompose(isBackedUp -> isBackedUp
+                        ? Turns.each(image.remote().takenOver(), 1, this::sweepCluster)
+                                .thenApply(all -> true)
+                        : CompletableFuture.completedFuture(false));
     }
 
     /** Until then the source's backup may be the only one, as this cluster's may be from before the restore. */
-    private boolean isTakeOverBackedUp(String clusterId) {
-        if (ClusterBackup.versions(context.bucket(), clusterId).isEmpty()) {
-            return false;
-        }
-        ClusterImage saved =
-                ClusterBackup.read(context.bucket(), clusterId).metadata().image();
-        return !saved.remote().takenOver().isEmpty();
+    private CompletableFuture<Boolean> isTakeOverBackedUp(String clusterId) {
+        return ClusterBackup.metadataOf(context.bucket(), clusterId)
+                .thenApply(newest -> newest.content()
+                        .filter(saved -> !saved.image().remote().takenOver().isEmpty())
+                        .isPresent());
     }
 
-    /** The keys of a deleted topic go with its purge, and those of an unknown topic stay. */
-    private Optional<PartitionId> sweepPartition(PartitionId id, List<ObjectStore.Listed> keys) {
+    private CompletableFuture<List<Void>> sweepCluster(String clusterId) {
+        return context.bucket()
+                .store()
+                .listAll(BackupKeys.ofCluster(clusterId))
+                .thenCompose(backups -> delete(backups.stream().map(ObjectStore.Listed::key)))
+                .thenCompose(done -> context.bucket().eachPartition(clusterId, this::sweepPartition));
+    }
+
+    /** The keys of a deleted topic go with its purge. Those of a partition that has adopted none of them stay. */
+    private CompletableFuture<Void> sweepPartition(PartitionId id, List<ObjectStore.Listed> keys) {
         ClusterImage image = context.image().get();
-        if (image.partition(id).isPresent()) {
-            Set<String> named = namedBy(image.remote().log(id));
-            delete(keys.stream()
-                    .filter(object -> RemoteKeys.parse(object.key()).isPresent() && !named.contains(object.key()))
-                    .toList());
+        RemoteLogRecord pointer = image.remote().log(id);
+        if (image.partition(id).isEmpty() || pointer.generation() == 0) {
+            return CompletableFuture.completedFuture(null);
         }
-        return Optional.empty();
+        return namedBy(pointer)
+                .thenCompose(named -> delete(keys.stream()
+                        .map(ObjectStore.Listed::key)
+                        .filter(key -> !named.contains(key) && isSpent(key, pointer))));
     }
 
-    private Set<String> namedBy(RemoteLogRecord pointer) {
-        Set<String> named = new HashSet<>();
-        if (pointer.hasManifest()) {
-            List<RemoteObject> entries = await(context.bucket().downloads().manifest(pointer.manifestKey()))
-                    .entries();
-            entries.forEach(entry -> named.add(entry.key()));
-            await(context.bucket().downloads().objects(entries)).forEach(object -> named.add(object.key()));
-        }
-        return named;
+    /** An object that a tier does not name may have been uploaded after the restore, so it stays until its offsets expire. */
+    private static boolean isSpent(String key, RemoteLogRecord pointer) {
+        boolean hasLeftAll = pointer.extent().isBackup() || pointer.extent().equals(RemoteExtent.NONE);
+        return RemoteKeys.parse(key)
+                .filter(name -> !name.kind().equals(RemoteKeys.OBJECT)
+                        || hasLeftAll
+                        || name.number() < pointer.extent().startOffset())
+                .isPresent();
     }
 
-    private void delete(List<ObjectStore.Listed> objects) {
-        List<String> keys = objects.stream().map(ObjectStore.Listed::key).toList();
-        for (int from = 0; from < keys.size(); from += ObjectStore.KEYS_MAX) {
-            await(context.bucket()
-                    .store()
-                    .delete(keys.subList(from, Math.min(keys.size(), from + ObjectStore.KEYS_MAX))));
+    private CompletableFuture<Set<String>> namedBy(RemoteLogRecord pointer) {
+        if (!pointer.hasManifest()) {
+            return CompletableFuture.completedFuture(Set.of());
         }
+        Downloads downloads = context.bucket().downloads();
+        return downloads
+                .manifest(pointer.manifestKey())
+                .thenCompose(manifest -> downloads
+                        .objects(manifest.entries())
+                        .thenApply(objects -> Stream.concat(manifest.entries().stream(), objects.stream())
+                                .map(RemoteObject::key)
+                                .collect(Collectors.toSet())));
+    }
+
+    private CompletableFuture<Void> delete(Stream<String> keys) {
+        List<List<String>> parts =
+                keys.gather(Gatherers.windowFixed(ObjectStore.KEYS_MAX)).toList();
+        return Turns.each(parts, 1, context.bucket().store()::delete).thenApply(all -> null);
     }
 }

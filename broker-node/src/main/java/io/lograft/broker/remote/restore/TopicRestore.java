@@ -1,47 +1,69 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
-import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
-import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
-import io.lograft.proto.v1.RestorableTopic;
-import io.lograft.wire.WireBytes;
+import io.lograft.proto.v1.RestoreTopicResponse;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
 /**
- * Restores deleted topics. It needs no store, because the quorum keeps their settings and pointers, and the
+ * Restores deleted topics. That is one step in the quorum, which keeps their settings and pointers, while the
  * coordinators keep their offsets. Safe for use by several threads.
  */
 public record TopicRestore(RestoreContext context) {
-
-    /** Blocks until the topic exists, or throws {@link RestoreException}. With an id, the call may be repeated. */
-    public RestorableTopic restore(String name, Optional<TopicId> id) {
+    /**
+     * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreException#of} for its
+     * failures.
+     *
+     * @param newName empty for the name that it had
+     */
+    public CompletableFuture<RestoreTopicResponse> restore(String name, Optional<TopicId> id, String newName) {
         // This broker may not have heard of the deletion yet.
-        RestoreContext.accepted(context.quorum().apply(new MetadataCommand.NoOp()));
-        ClusterImage before = context.image().get();
-        TopicId chosen = before.topic(name)
-                .map(TopicImage::id)
-                .filter(present -> id.equals(Optional.of(present)))
-                .orElseGet(() -> choose(before, name, id));
-        context.take(new RestoreStep.Undelete(chosen, context.random().getAsLong()));
+        return context.currentImage().thenCompose(before -> {
+            TopicId chosen = before.topic(newName.isEmpty() ? name : newName)
+                    .map(TopicImage::id)
+                    .filter(present -> id.equals(Optional.of(present)))
+                    .orElseGet(() -> choose(before, name, id));
+            RestoreStep step =
+                    new RestoreStep.Undelete(chosen, context.random().getAsLong(), newName.equals(name) ? "" : newName);
+            return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(step)))
+                    .thenCompose(done -> report(chosen, name, before));
+        });
+    }
+
+    /** Only the groups at risk need the store, and the topic is restored without them too. */
+    private CompletableFuture<RestoreTopicResponse> report(TopicId id, String name, ClusterImage before) {
         ClusterImage image = context.image().get();
-        TopicImage topic = image.topic(chosen)
+        TopicImage topic = image.topic(id)
                 .orElseThrow(() -> new RestoreException("topic " + name + " was restored, and has been deleted again"));
-        var restored = new DeletedTopicRecord(
-                topic.toRecord(), topic.partitions().size(), topic.replicationFactor(), 0, false, 0);
-        return summary(restored, image.remote().logs(chosen)).build();
+        RestoreTopicResponse.Builder report = RestoreTopicResponse.newBuilder()
+                .setTopic(RestoreReport.ofTopic(
+                                RestoreRules.shapeOf(topic), image.remote().logs(id))
+                        .setReplicationFactor(topic.replicationFactor()));
+        LostOutput lost = new LostOutput(before, id, topic.name());
+        return SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.GROUPS)
+                .thenCombine(
+                        SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.QUEUES),
+                        (groups, queues) -> report.addAllGroupsAtRisk(lost.ofGroups(groups))
+                                .addAllGroupsAtRisk(lost.ofQueues(queues)))
+                .exceptionally(failure -> report.addNotes("the backups cannot tell which groups wrote to it: "
+                        + RestoreException.of(failure)
+                                .orElseThrow(() -> new CompletionException(failure))
+                                .getMessage()))
+                .thenApply(RestoreTopicResponse.Builder::build);
     }
 
     private TopicId choose(ClusterImage image, String name, Optional<TopicId> id) {
@@ -77,26 +99,5 @@ public record TopicRestore(RestoreContext context) {
 
     private long deletedMs(DeletedTopicRecord deleted) {
         return deleted.deletedMs() == 0 ? context.clock().wallMs() : deleted.deletedMs();
-    }
-
-    /** What comes back of a topic with these pointers. */
-    static RestorableTopic.Builder summary(DeletedTopicRecord topic, Collection<RemoteLogRecord> pointers) {
-        List<RemoteExtent> extents = pointers.stream()
-                .filter(pointer -> pointer.id().partition() < topic.partitionCount())
-                .map(RemoteLogRecord::extent)
-                .filter(RemoteExtent::hasRecords)
-                .toList();
-        LongSummaryStatistics uploads =
-                extents.stream().mapToLong(RemoteExtent::uploadedMs).summaryStatistics();
-        return RestorableTopic.newBuilder()
-                .setName(topic.topic().name())
-                .setTopicId(WireBytes.topicId(topic.topic().id()))
-                .setPartitionCount(topic.partitionCount())
-                .setReplicationFactor(topic.replicationFactor())
-                .setEmptyPartitionCount(topic.partitionCount() - extents.size())
-                .setSizeBytes(
-                        extents.stream().mapToLong(RemoteExtent::sizeBytes).sum())
-                .setOldestEndMs(extents.isEmpty() ? 0 : uploads.getMin())
-                .setNewestEndMs(extents.isEmpty() ? 0 : uploads.getMax());
     }
 }

@@ -1,21 +1,17 @@
 package io.lograft.broker.remote.runtime;
 
 import io.lograft.broker.remote.format.Downloads;
-import io.lograft.broker.remote.format.ObjectIndex;
-import io.lograft.broker.remote.format.ObjectTrailer;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.RemoteExtent;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -61,7 +57,7 @@ final class ObjectSearch {
                 candidates.addFirst(new Stored(listed, name));
             } else if (name != null && name.kind().equals(RemoteKeys.PAGE) && name.number() > extent.startOffset()) {
                 // A page that holds the start may have been unfolded, and be about to be deleted.
-                done = done.thenCompose(before -> unlessLost(page(listed.key())))
+                done = done.thenCompose(before -> Downloads.unlessLost(page(listed.key())))
                         .thenAccept(page -> page.ifPresent(entry -> pagesByEnd.put(entry.nextOffset(), entry)));
             }
         }
@@ -89,7 +85,7 @@ final class ObjectSearch {
                     "the manifest cannot be rebuilt, because remote storage has no intact object that ends with offset "
                             + (end - 1) + ". " + RemoteContext.WAY_OUT));
         }
-        return unlessLost(open(candidates.removeFirst()))
+        return Downloads.unlessLost(open(candidates.removeFirst()))
                 .thenCompose(object -> object.filter(any -> any.nextOffset() == end)
                         .map(this::take)
                         .orElseGet(() -> findBelow(end, openedCount + 1)));
@@ -100,38 +96,8 @@ final class ObjectSearch {
         return findBelow(entry.baseOffset(), 0);
     }
 
+    /** The time of the last upload keeps an object at least long enough. */
     private CompletableFuture<RemoteObject> open(Stored stored) {
-        String key = stored.listed().key();
-        long storedBytes = stored.listed().sizeBytes();
-        StoreCalls.Decoder<ObjectTrailer> trailer = bytes -> ObjectTrailer.decode(ByteBuffer.wrap(bytes), storedBytes)
-                .orElseThrow(() -> StoreException.damaged(key, "it has no trailer"));
-        return store.get(key, Math.max(0, storedBytes - ObjectTrailer.SIZE_BYTES), ObjectTrailer.SIZE_BYTES)
-                .thenCompose(trailer::later)
-                .thenCompose(sizes -> downloads
-                        .index(entry(stored, sizes, List.of()))
-                        .thenApply(index -> entry(stored, sizes, index.chunks())));
-    }
-
-    /** An object does not know when it was uploaded. The time of the last upload keeps it at least long enough. */
-    private RemoteObject entry(Stored stored, ObjectTrailer sizes, List<ObjectIndex.Chunk> chunks) {
-        return new RemoteObject(
-                stored.listed().key(),
-                stored.name().number(),
-                chunks.stream().mapToLong(ObjectIndex.Chunk::nextOffset).max().orElse(-1),
-                sizes.sizeBytes(),
-                sizes.indexBytes(),
-                sizes.producerBytes(),
-                chunks.stream()
-                        .mapToLong(ObjectIndex.Chunk::maxTimestampMs)
-                        .max()
-                        .orElse(-1),
-                extent.uploadedMs());
-    }
-
-    private static <T> CompletableFuture<Optional<T>> unlessLost(CompletableFuture<T> download) {
-        return download.thenApply(Optional::of)
-                .exceptionallyCompose(failure -> StoreException.isLoss(failure)
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
+        return downloads.open(stored.listed(), extent.uploadedMs());
     }
 }

@@ -13,12 +13,14 @@ import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.PeerQuestion;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -80,13 +82,15 @@ final class PeerAnswers {
             case WRITE_MARKER ->
                 writeMarker(
                         TransactionRecordCodec.participant(question.getParticipant()),
-                        TransactionRecordCodec.decision(question.getWriteMarker()));
+                        TransactionRecordCodec.decision(question.getWriteMarker()),
+                        PeerMessages.outputs(question));
             case KIND_NOT_SET ->
                 refusal(ErrorCode.UNSUPPORTED_VERSION, "this broker does not know that kind of question");
         };
     }
 
-    private CompletableFuture<TransactionReply> writeMarker(Participant participant, TransactionDecision decision) {
+    private CompletableFuture<TransactionReply> writeMarker(
+            Participant participant, TransactionDecision decision, Set<TopicId> outputs) {
         return switch (participant) {
             case Participant.Partition(PartitionId id) ->
                 partitions
@@ -98,7 +102,8 @@ final class PeerAnswers {
                 GroupRequest.EndTransaction end = new GroupRequest.EndTransaction(
                         groupId,
                         new GroupTransaction(producer.producerId(), producer.epoch(), decision.number()),
-                        decision.outcome() == Outcome.COMMIT);
+                        decision.outcome() == Outcome.COMMIT,
+                        outputs);
                 yield groups.handle(end, new CompletableFuture<>())
                         .thenApply(reply -> reply instanceof GroupReply.Refused refused
                                 ? new TransactionReply.Refused(refused.code(), refused.message())

@@ -5,12 +5,16 @@ import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transaction.TransactionReply;
 import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AdmitQuestion;
 import io.lograft.proto.v1.Failure;
 import io.lograft.proto.v1.PeerAnswer;
 import io.lograft.proto.v1.PeerQuestion;
 import io.lograft.proto.v1.ResolveQuestion;
 import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.WireBytes;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The questions and answers between brokers, as messages; see {@code transaction_peer.proto}. */
 final class PeerMessages {
@@ -20,6 +24,8 @@ final class PeerMessages {
         return PeerQuestion.newBuilder()
                 .setParticipant(TransactionRecordCodec.value(marker.participant()))
                 .setWriteMarker(TransactionRecordCodec.value(marker.decision()))
+                .addAllOutputTopicIds(
+                        marker.outputs().stream().map(WireBytes::topicId).toList())
                 .build();
     }
 
@@ -42,6 +48,13 @@ final class PeerMessages {
             default -> throw new IllegalArgumentException("participants do not ask " + request);
         }
         return question.build();
+    }
+
+    static Set<TopicId> outputs(PeerQuestion question) {
+        return question.getOutputTopicIdsList().stream()
+                .filter(id -> id.size() == TopicId.SIZE_BYTES)
+                .map(WireBytes::topicId)
+                .collect(Collectors.toSet());
     }
 
     static TransactionRequest.Admit admit(PeerQuestion question) {

@@ -127,6 +127,7 @@ class ClassicScenarioTest {
                 case GroupRecord.ConsumerMember other -> other.toString();
                 case GroupRecord.OfShareGroup other -> other.toString();
                 case GroupRecord.PendingOffset other -> other.toString();
+                case GroupRecord.Outputs other -> other.toString();
                 case GroupRecord.TransactionEnded other -> other.toString();
                 case GroupRecord.GroupRemoved other -> other.toString();
             };

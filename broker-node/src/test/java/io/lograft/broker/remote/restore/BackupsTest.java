@@ -33,7 +33,7 @@ final class BackupsTest {
     }
 
     private ClusterBackup newest() {
-        return ClusterBackup.read(RestoreRig.bucket(broker), "cluster");
+        return ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
     }
 
     @Test
@@ -57,7 +57,7 @@ final class BackupsTest {
 
         assertThat(newest().metadata().image().topic("orders").orElseThrow().configs())
                 .containsEntry("retention.bytes", "15");
-        assertThat(newest().groups()).containsExactly(new SavedOffset("größe", ORDERS, 15, "text"));
+        assertThat(newest().groups().offsets()).containsExactly(new SavedOffset("größe", ORDERS, 15, "text"));
         assertThat(keys(broker, METADATA, "")).hasSize(10);
         assertThat(keys(broker, GROUPS, "")).hasSize(2);
         assertThat(backups.recency().offsetsSavedMs()).isEqualTo(newest().offsetsMs());
@@ -71,7 +71,7 @@ final class BackupsTest {
         coordinate(0, 5);
         coordinate(1);
 
-        assertThat(newest().groups()).isEmpty();
+        assertThat(newest().groups().offsets()).isEmpty();
     }
 
     @Test
@@ -79,7 +79,7 @@ final class BackupsTest {
         coordinate(2, 9);
         coordinate(1, 5);
 
-        assertThat(newest().groups()).extracting(SavedOffset::offset).containsExactly(9L);
+        assertThat(newest().groups().offsets()).extracting(SavedOffset::offset).containsExactly(9L);
     }
 
     @Test
@@ -93,7 +93,7 @@ final class BackupsTest {
         broker.pass(5_000);
 
         assertThat(backups.recency().overdueMs()).isZero();
-        assertThat(newest().groups()).hasSize(1);
+        assertThat(newest().groups().offsets()).hasSize(1);
     }
 
     @Test
@@ -114,7 +114,7 @@ final class BackupsTest {
         broker.store.objects.get(keys(broker, GROUPS, "").getLast())[15]++;
         broker.store.objects.get(keys(broker, METADATA, "").getLast())[40]++;
 
-        assertThat(newest().groups()).extracting(SavedOffset::offset).containsExactly(5L);
+        assertThat(newest().groups().offsets()).extracting(SavedOffset::offset).containsExactly(5L);
         assertThat(newest().metadata().image().topic("orders").orElseThrow().configs())
                 .doesNotContainKey("retention.bytes");
         assertThat(newest().notes()).hasSize(2).allMatch(note -> note.contains("is damaged"));

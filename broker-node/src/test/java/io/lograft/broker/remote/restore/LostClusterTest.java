@@ -11,6 +11,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
 import io.lograft.metadata.command.BrokerRef;
@@ -30,11 +31,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster "second" is restored from the backup of "cluster". */
 final class LostClusterTest {
@@ -44,6 +50,8 @@ final class LostClusterTest {
     private final TieredBroker original = RestoreRig.tiered();
     private final TieredBroker second = RestoreRig.tiered();
     private final Map<String, Long> offsets = new TreeMap<>();
+
+    private final Map<String, ErrorCode> refusals = new TreeMap<>();
 
     @BeforeEach
     void backUpAndStartAnEmptyCluster() {
@@ -74,23 +82,33 @@ final class LostClusterTest {
         second.store.objects.putAll(original.store.objects);
     }
 
-    private RestoreClusterResponse run(RestoreClusterRequest.Builder request) {
+    private ClusterRestore restore() {
         RestoredOffsets coordinators = new RestoredOffsets() {
             @Override
-            public void commit(String group, List<SavedOffset> saved) {
+            public CompletableFuture<Void> commit(String group, List<SavedOffset> saved) {
+                if (refusals.containsKey(group)) {
+                    return CompletableFuture.failedFuture(new RestoreException(refusals.get(group), "it is refused"));
+                }
                 offsets.put(group, saved.getFirst().offset());
+                return CompletableFuture.completedFuture(null);
             }
 
             @Override
-            public void start(String queue, List<SavedOffset> saved) {
-                commit("queue " + queue, saved);
+            public CompletableFuture<Void> start(String queue, List<SavedOffset> saved) {
+                return commit("queue " + queue, saved);
             }
         };
-        RestoreClusterResponse answer = new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators)
-                .run(
-                        request.build(),
-                        put -> CompletableFuture.completedFuture(
-                                second.submit(new MetadataCommand.AlterAccess(put, List.of()))));
+        return new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators);
+    }
+
+    private RestoreClusterResponse run(RestoreClusterRequest.Builder request) {
+        RestoreClusterResponse answer = RestoreRig.outcome(
+                second,
+                restore()
+                        .run(
+                                request.build(),
+                                put -> CompletableFuture.completedFuture(
+                                        second.submit(new MetadataCommand.AlterAccess(put, List.of())))));
         second.pass(3_000);
         return answer;
     }
@@ -199,17 +217,19 @@ final class LostClusterTest {
         TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 10_000);
         List<String> before = keys(second, "cluster/", "");
         second.pass(10_000);
-        sweeper.sweepIfDue(Runnable::run);
+        sweeper.sweepIfDue();
         assertThat(keys(second, "cluster/", ""))
                 .as("while this cluster has no backup")
                 .isEqualTo(before);
 
         RestoreRig.backUp(second, List.of());
         second.pass(70_000);
-        sweeper.sweepIfDue(Runnable::run);
+        sweeper.sweepIfDue();
 
         assertThat(keys(second, "cluster/", ""))
-                .isEqualTo(second.objects().stream().map(object -> object.key()).toList());
+                .isEqualTo(keys(original, "cluster/", ".log").stream()
+                        .filter(key -> RemoteKeys.parse(key).orElseThrow().number() >= 100)
+                        .toList());
         assertThat(second.readFrom(100)).isEqualTo(range(100, 150));
         second.deleteTopic();
         second.pass(60_000);
@@ -221,16 +241,16 @@ final class LostClusterTest {
         run(from(URL).setTakeOver(true));
         RestoreRig.backUp(second, List.of());
         TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 60_000);
-        sweeper.sweepIfDue(Runnable::run);
+        sweeper.sweepIfDue();
         List<String> before = keys(second, "cluster/", "");
 
         second.clockAheadMs = 86_400_000;
         second.pass(50_000);
-        sweeper.sweepIfDue(Runnable::run);
+        sweeper.sweepIfDue();
 
         assertThat(keys(second, "cluster/", "")).isEqualTo(before);
         second.pass(10_000);
-        sweeper.sweepIfDue(Runnable::run);
+        sweeper.sweepIfDue();
         assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
     }
 
@@ -244,7 +264,7 @@ final class LostClusterTest {
         run(from(URL).setTakeOver(true));
         List<String> before = keys(second, "cluster/", "");
 
-        new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0).sweepIfDue(Runnable::run);
+        new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0).sweepIfDue();
 
         assertThat(keys(second, "cluster/", "")).isEqualTo(before);
     }
@@ -262,17 +282,134 @@ final class LostClusterTest {
         assertThat(backups.recency().overdueMs()).isZero();
     }
 
-    @Test
-    void thePlanNamesAPartitionWhoseManifestIsLost() {
-        second.store.objects.put(
-                keys(second, BackupKeys.METADATA.prefix("cluster"), "").getLast(),
-                new MetadataBackup(original.image(), 0).toBytes());
-        second.store.objects.keySet().removeIf(key -> key.endsWith(".manifest"));
+    private void lose(Predicate<String> key) {
+        assertThat(second.store.objects.keySet().removeIf(key)).isTrue();
+    }
 
-        assertThat(run(from(URL).setExecute(false)).getNotesList())
-                .singleElement()
-                .asString()
-                .contains("no manifest", "orders-0");
+    private void sweepAfterTheTakeOver() {
+        RestoreRig.backUp(second, List.of());
+        TakenOverKeys sweeper = new TakenOverKeys(RestoreRig.context(second), RestoreRig.SELF, 0);
+        second.pass(5_000);
+        sweeper.sweepIfDue();
+        second.pass(5_000);
+    }
+
+    @Test
+    void aLostManifestIsRebuiltFromTheObjectsAndTheyOutliveATakeOver() {
+        lose(key -> key.endsWith(".manifest") || key.endsWith(".page"));
+
+        RestoreClusterResponse report = run(from(URL).setTakeOver(true));
+        sweepAfterTheTakeOver();
+        upload(second, 10);
+
+        assertThat(report.getNotesList()).singleElement().asString().contains("orders-0 has no manifest", "to 149");
+        assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 160));
+    }
+
+    @Test
+    void aDamagedManifestIsRebuiltToo() {
+        keys(second, "cluster/", ".manifest")
+                .forEach(key -> second.store.objects.get(key)[20]++);
+
+        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("is damaged", "rebuilt");
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 150));
+    }
+
+    @Test
+    void uploadsAfterTheLastManifestThatIsLeftComeBack() {
+        Set<String> before = Set.copyOf(second.store.objects.keySet());
+        upload(original, 40);
+        keys(original, "cluster/", ".log")
+                .forEach(key -> second.store.objects.put(key, original.store.objects.get(key)));
+        assertThat(second.store.objects.keySet()).hasSizeGreaterThan(before.size() + 1);
+
+        run(from(URL));
+
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 190));
+    }
+
+    @Test
+    void objectsThatCannotBeUsedAreNotTakenOver() {
+        lose(key -> key.endsWith(".manifest") || key.contains("/00000000000000000100-"));
+        List<String> before = keys(second, "cluster/", "");
+
+        RestoreClusterResponse report = run(from(URL).setTakeOver(true));
+        RestoreClusterResponse again = run(from(URL).setTakeOver(true));
+        sweepAfterTheTakeOver();
+
+        assertThat(report.getNotesList()).anyMatch(note -> note.contains("the older objects are not used"));
+        assertThat(List.of(report, again)).noneMatch(RestoreClusterResponse::getIsTakenOver);
+        assertThat(again.getNotesList()).singleElement().asString().contains("not taken over");
+        assertThat(second.readFrom(120)).isEqualTo(range(120, 150));
+        assertThat(keys(second, "cluster/", "")).isEqualTo(before);
+    }
+
+    @Test
+    void anOriginalThatComesBackDoesNotDeleteTheUploadThatItNeverCommitted() {
+        original.dropsCommand = command -> true;
+        upload(original, 5);
+        second.store.objects.putAll(original.store.objects);
+        run(from(URL));
+
+        original.alter("remote.log.copy.disable=true");
+        original.reelect();
+        original.dropsCommand = command -> false;
+        original.pass(90_000);
+        lose(key -> key.startsWith("cluster/") && !original.store.objects.containsKey(key));
+
+        assertThat(original.pointer().extent().endOffset()).isEqualTo(150);
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 155));
+    }
+
+    @Test
+    void aStoreThatRefusesEveryThirdCallOnlyDelaysIt() {
+        AtomicInteger calls = new AtomicInteger();
+        second.store.refuses = call -> calls.incrementAndGet() % 3 == 0;
+        run(from(URL));
+        second.store.refuses = call -> false;
+        second.pass(30_000);
+
+        assertRestored();
+    }
+
+    @Test
+    void aStoreThatStaysDownEndsIt() {
+        second.store.refuses = call -> true;
+
+        assertThatThrownBy(() -> run(from(URL)))
+                .isInstanceOf(RestoreException.class)
+                .hasMessageContaining("no answer");
+        assertThat(second.store.calls).hasSize(PatientStore.ATTEMPTS);
+    }
+
+    @Test
+    void aNameThatCannotBeRestoredIsOnlyANoteButARunningGroupIsNot() {
+        refusals.put("billing", ErrorCode.GROUP_NOT_EMPTY);
+        assertThatThrownBy(() -> run(from(URL))).hasMessageContaining("the offsets of group billing are not restored");
+
+        refusals.clear();
+        refusals.put("queue jobs", ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("queue jobs are not restored");
+        assertThat(offsets).containsEntry("billing", 70L);
+        assertThat(second.image().remote().isBeingRestored()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5})
+    void anotherBrokerFinishesWhereverTheFirstHasDied(int stepCount) {
+        AtomicInteger steps = new AtomicInteger();
+        second.dropsCommand = command -> steps.incrementAndGet() > stepCount;
+        assertThatThrownBy(() -> run(from(URL).setTakeOver(true))).hasMessageContaining("has died");
+        assertThat(second.image().remote().isBeingRestored()).isTrue();
+        second.dropsCommand = command -> false;
+
+        ClusterRestore successor = restore();
+        second.loop().scheduleEvery(5_000, () -> successor.continueIfAbandoned(RestoreRig.SELF));
+        second.pass(45_000);
+
+        assertRestored();
+        assertThat(second.image().remote().takenOver()).isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,16 @@ final class PointerRecoveryTest {
         broker.pass(30_000);
         assertThat(broker.offset(new Position.Earliest())).isEqualTo(50);
         assertThat(broker.readFrom(50)).isEqualTo(range(50, 120));
+    }
+
+    @Test
+    void objectsWithoutAManifestAreRefusedAlsoIfTheMetadataKnowNoUpload() {
+        List<MetadataRecord> records = new ArrayList<>(old.toRecords());
+        records.removeIf(MetadataRecord.RemoteLogRecord.class::isInstance);
+        old = ClusterImage.empty().apply(1, records);
+        broker.store.objects.keySet().removeIf(key -> key.endsWith(".manifest"));
+
+        assertThatThrownBy(this::recovery).hasMessageContaining("orders-0 has objects but no manifest");
     }
 
     @Test

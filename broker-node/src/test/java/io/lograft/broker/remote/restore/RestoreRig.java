@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.restore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
@@ -7,6 +9,7 @@ import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
 import io.lograft.model.BrokerId;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,7 +36,7 @@ final class RestoreRig {
     }
 
     static BucketReader bucket(TieredBroker broker) {
-        return new BucketReader(calls(broker), Runnable::run);
+        return new BucketReader(calls(broker));
     }
 
     private static StoreCalls calls(TieredBroker broker) {
@@ -46,16 +49,27 @@ final class RestoreRig {
                 command -> broker.dropsCommand.test(command)
                         ? CompletableFuture.failedFuture(new RestoreException("the broker has died"))
                         : CompletableFuture.completedFuture(broker.submit(command)),
-                bucket(broker),
-                broker,
+                BucketReader.patient(calls(broker), RestoreContext.pauses(broker.loop(), Runnable::run)),
+                broker.loop(),
+                Runnable::run,
                 new Random(broker.nowMs())::nextLong);
+    }
+
+    /** Lets time pass until a restore has its result. */
+    static <T> T outcome(TieredBroker broker, CompletableFuture<T> restore) {
+        for (int turns = 0; turns < 1_000 && !restore.isDone(); turns++) {
+            broker.pass(100);
+        }
+        assertThat(restore).isDone();
+        return RestoreException.await(restore);
     }
 
     /** Saves whatever the list holds, each second. */
     static Backups backUp(TieredBroker broker, List<Backups.ShardOffsets> shards) {
         Backups backups = new Backups(
                 new BackupContext(SELF, broker::image, calls(broker), broker.loop(), Runnable::run),
-                () -> CompletableFuture.completedFuture(List.copyOf(shards)));
+                () -> CompletableFuture.completedFuture(List.copyOf(shards)),
+                partitions -> CompletableFuture.completedFuture(Map.of()));
         backups.start(1_000);
         return backups;
     }

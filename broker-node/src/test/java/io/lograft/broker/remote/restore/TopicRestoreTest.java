@@ -12,6 +12,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.RestorableTopic;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,6 +35,15 @@ final class TopicRestoreTest {
         broker.pass(3_000);
     }
 
+    private RestorableTopic restore(Optional<TopicId> id) {
+        return restoreAs(id, "");
+    }
+
+    private RestorableTopic restoreAs(Optional<TopicId> id, String newName) {
+        return RestoreRig.outcome(broker, restore.restore("orders", id, newName))
+                .getTopic();
+    }
+
     private void createAgain() {
         var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
         var create =
@@ -42,7 +52,7 @@ final class TopicRestoreTest {
     }
 
     private void assertRefused(Optional<TopicId> id, ErrorCode code, String why) {
-        assertThatThrownBy(() -> restore.restore("orders", id))
+        assertThatThrownBy(() -> restore(id))
                 .hasMessageContaining(why)
                 .isInstanceOfSatisfying(
                         RestoreException.class,
@@ -51,7 +61,7 @@ final class TopicRestoreTest {
 
     @Test
     void itKeepsItsSettingsAndItsStartAndIsNotPurged() {
-        assertThat(restore.restore("orders", Optional.empty()).getNewestEndMs()).isPositive();
+        assertThat(restore(Optional.empty()).getNewestEndMs()).isPositive();
         broker.pass(3_000);
         upload(broker, 10);
 
@@ -65,15 +75,40 @@ final class TopicRestoreTest {
     @Test
     void itsNameMustBeFreeAndUnambiguous() {
         createAgain();
-        assertRefused(Optional.empty(), ErrorCode.TOPIC_ALREADY_EXISTS, "delete it first");
+        assertRefused(Optional.empty(), ErrorCode.TOPIC_ALREADY_EXISTS, "topic restore orders --as NEW");
         broker.submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
         assertRefused(Optional.empty(), ErrorCode.RESTORE_FAILED, "2 deleted topics have the name orders");
         assertRefused(Optional.of(new TopicId(1, 1)), ErrorCode.UNKNOWN_TOPIC, "and the id");
 
-        restore.restore("orders", Optional.of(ORDERS.topic()));
-        restore.restore("orders", Optional.of(ORDERS.topic()));
+        restore(Optional.of(ORDERS.topic()));
+        restore(Optional.of(ORDERS.topic()));
 
         assertThat(broker.image().remote().deletedTopics()).containsOnlyKeys(OTHER);
+    }
+
+    @Test
+    void itComesBackUnderANewNameBesideItsSuccessor() {
+        createAgain();
+
+        assertThat(restoreAs(Optional.empty(), "before").getName()).isEqualTo("before");
+        restoreAs(Optional.of(ORDERS.topic()), "before");
+        broker.pass(3_000);
+
+        assertThat(broker.image().topic("orders").orElseThrow().id()).isEqualTo(OTHER);
+        assertThat(broker.image().topic("before").orElseThrow().id()).isEqualTo(ORDERS.topic());
+        assertThat(broker.readFrom(15)).isEqualTo(range(15, 60));
+    }
+
+    @Test
+    void aNewNameMustBeFreeAndValid() {
+        createAgain();
+
+        assertThatThrownBy(() -> restoreAs(Optional.empty(), "orders"))
+                .hasMessageContaining("another topic has the name");
+        assertThatThrownBy(() -> restoreAs(Optional.empty(), "a b")).hasMessageContaining("a b");
+        assertThatThrownBy(() -> restoreAs(Optional.empty(), "__consumer_offsets"))
+                .hasMessageContaining("__consumer_offsets");
+        assertThat(broker.image().remote().isRestorable(ORDERS.topic())).isTrue();
     }
 
     @Test
@@ -89,7 +124,7 @@ final class TopicRestoreTest {
 
     @Test
     void aLatePurgeDoesNotHitTheRestoredTopic() {
-        restore.restore("orders", Optional.empty());
+        restore(Optional.empty());
 
         var late = new MetadataCommand.AdvanceDeletedTopic(
                 ORDERS.topic(), MetadataCommand.AdvanceDeletedTopic.Step.PURGING, 0);

@@ -1,0 +1,66 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
+import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Collects what this broker's coordinators of groups and queues have for a backup. Safe for use by several threads. */
+public record CoordinatedOffsets(
+        Supplier<CompletableFuture<List<Snapshot<GroupStanding>>>> groups,
+        Supplier<CompletableFuture<List<Snapshot<QueueStateShard.Start>>>> queues,
+        Supplier<ClusterImage> image)
+        implements Supplier<CompletableFuture<List<Backups.ShardOffsets>>> {
+    @Override
+    public CompletableFuture<List<Backups.ShardOffsets>> get() {
+        return groups.get()
+                .thenCombine(
+                        queues.get(),
+                        (ofGroups, ofQueues) -> Stream.concat(
+                                        ofGroups.stream().map(CoordinatedOffsets::ofGroups),
+                                        ofQueues.stream().map(this::ofQueues))
+                                .toList());
+    }
+
+    private static Backups.ShardOffsets ofGroups(Snapshot<GroupStanding> shard) {
+        List<SavedOffset> offsets = new ArrayList<>();
+        Map<String, Set<TopicId>> outputs = new HashMap<>();
+        for (GroupStanding group : shard.entries()) {
+            group.offsets()
+                    .forEach((partition, committed) -> offsets.add(
+                            new SavedOffset(group.groupId(), partition, committed.offset(), committed.metadata())));
+            if (!group.outputs().isEmpty()) {
+                outputs.put(group.groupId(), group.outputs());
+            }
+        }
+        return new Backups.ShardOffsets(BackupKeys.GROUPS, shard.partition(), shard.leaderEpoch(), offsets, outputs);
+    }
+
+    private Backups.ShardOffsets ofQueues(Snapshot<QueueStateShard.Start> shard) {
+        ClusterImage now = image.get();
+        List<SavedOffset> offsets = new ArrayList<>();
+        Map<String, Set<TopicId>> outputs = new HashMap<>();
+        for (QueueStateShard.Start start : shard.entries()) {
+            offsets.add(SavedOffset.ofQueue(start.queue(), start.partition(), start.offset(), start.letterEpoch()));
+            SettingTable.SHARE_DEAD_LETTER_TOPIC
+                    .ofGroup(now.settings(SettingsOwner.group(start.queue())))
+                    .flatMap(now::topic)
+                    .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
+        }
+        return new Backups.ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs);
+    }
+}

@@ -1,0 +1,91 @@
+package io.lograft.broker.remote.backup;
+
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.NewestBackup;
+import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.metadata.command.MetadataVersion;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The backups of one coordinator's partition during one leader epoch. It begins with the checkpoints that the former
+ * coordinator has saved. Owned by: the context's loop.
+ */
+final class OffsetSeries {
+    private static final int KEPT = 2;
+
+    private static final Comparator<SavedOffset> ORDER =
+            Comparator.comparing(SavedOffset::group).thenComparing(SavedOffset::partition);
+
+    private final BackupContext context;
+    private final String directory;
+    private final BackupSeries series;
+
+    /** Empty if the former backups are damaged. */
+    private Optional<OffsetsBackup> last = Optional.empty();
+
+    private boolean isLoaded;
+    private boolean isLoading;
+    private long loadingSinceMs = Long.MAX_VALUE;
+
+    OffsetSeries(BackupContext context, String directory) {
+        this.context = context;
+        this.directory = directory;
+        this.series = new BackupSeries(context, directory, KEPT);
+    }
+
+    long savedMs() {
+        return series.savedMs();
+    }
+
+    long overdueMs() {
+        return !isLoaded && loadingSinceMs != Long.MAX_VALUE
+                ? context.loop().clock().nowMs() - loadingSinceMs
+                : series.overdueMs();
+    }
+
+    /** The caller repeats this, and so retries what has failed. */
+    void offer(Backups.ShardOffsets shard, Checkpoints checkpoints) {
+        if (!isLoaded) {
+            load(() -> offer(shard, checkpoints));
+            return;
+        }
+        List<SavedOffset> offsets = shard.offsets().stream().sorted(ORDER).toList();
+        OffsetsBackup next = new OffsetsBackup(
+                offsets,
+                checkpoints.image().metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                        ? Optional.empty()
+                        : Optional.of(checkpoints.next(last, offsets, shard.outputs())));
+        last = Optional.of(next);
+        series.offer(offsets.isEmpty() ? List.of() : List.of(next), shard.leaderEpoch(), timeMs -> next.encode());
+    }
+
+    private void load(Runnable then) {
+        if (isLoading) {
+            return;
+        }
+        isLoading = true;
+        loadingSinceMs = Math.min(loadingSinceMs, context.loop().clock().nowMs());
+        var unused = context.store()
+                .listAll(directory)
+                .thenCompose(
+                        keys -> NewestBackup.among(context.store(), BackupKeys.versions(keys), OffsetsBackup::decode))
+                .whenCompleteAsync(
+                        (newest, failure) -> {
+                            isLoading = false;
+                            if (failure != null) {
+                                series.warn("cannot read the last backup", failure);
+                                return;
+                            }
+                            last = newest.notes().isEmpty()
+                                    ? newest.content()
+                                            .or(() -> Optional.of(new OffsetsBackup(List.of(), Optional.empty())))
+                                    : newest.content();
+                            isLoaded = true;
+                            then.run();
+                        },
+                        context.loop());
+    }
+}

@@ -1,0 +1,44 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The newest readable backup in one directory. A damaged backup is replaced by the one before it.
+ *
+ * @param timeMs when it was written; 0 if none is readable
+ * @param notes sentences about the backups that could not be read
+ */
+public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> notes) {
+    /** Decodes one kind of backup. */
+    public interface Format<T> {
+        T decode(String key, byte[] bytes) throws StoreException;
+    }
+
+    /** {@code versions} are ascending. It fails only if the store is unavailable. */
+    public static <T> CompletableFuture<NewestBackup<T>> among(
+            StoreCalls store, List<BackupKeys.Version> versions, Format<T> format) {
+        if (versions.isEmpty()) {
+            return CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()));
+        }
+        BackupKeys.Version newest = versions.getLast();
+        StoreCalls.Decoder<T> decoder = bytes -> format.decode(newest.key(), bytes);
+        return store.get(newest.key())
+                .thenCompose(decoder::later)
+                .thenApply(content -> new NewestBackup<>(Optional.of(content), newest.timeMs(), List.<String>of()))
+                .exceptionallyCompose(failure -> StoreException.isLoss(failure)
+                        ? among(store, versions.subList(0, versions.size() - 1), format)
+                                .thenApply(older -> older.inPlaceOf(StoreException.unwrap(failure)))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private NewestBackup<T> inPlaceOf(Throwable loss) {
+        List<String> all = new ArrayList<>(List.of("a backup is ignored: " + loss.getMessage()));
+        all.addAll(notes);
+        return new NewestBackup<>(content, timeMs, all);
+    }
+}

@@ -1,0 +1,102 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * A group or a queue whose progress depends on records that it has written: the output of a group's transactions, or a
+ * queue's dead letters. Those records may be uploaded much later than its offsets are saved. So the backup also has
+ * earlier offsets, and a restore takes the newest whose output has reached the store.
+ *
+ * @param checkpoints the oldest first
+ */
+public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoint> checkpoints) {
+    /**
+     * Offsets, and where the outputs ended shortly after they were committed.
+     *
+     * @param ends without the partitions that were empty
+     */
+    public record Checkpoint(List<SavedOffset> offsets, SortedMap<PartitionId, Long> ends) {
+        /** True if these topics have uploaded all that was written to them for the records below the offsets. */
+        public boolean isCovered(Predicate<TopicId> topics, ToLongFunction<PartitionId> uploadedEnd) {
+            return ends.entrySet().stream()
+                    .filter(end -> topics.test(end.getKey().topic()))
+                    .allMatch(end -> uploadedEnd.applyAsLong(end.getKey()) >= end.getValue());
+        }
+    }
+
+    /** The newest checkpoint for which these topics have uploaded everything. */
+    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, ToLongFunction<PartitionId> uploadedEnd) {
+        return checkpoints.reversed().stream()
+                .filter(checkpoint -> checkpoint.isCovered(topics, uploadedEnd))
+                .findFirst();
+    }
+
+    /**
+     * Takes these offsets back to a checkpoint. A partition that it lacks was not read yet, and gets the offset 0. If the
+     * group went further back afterwards, by a reset or a restore of its input, that offset counts. A queue's redrives go back too, so no record
+     * is left both finished and without its letter.
+     */
+    public List<SavedOffset> backTo(Checkpoint checkpoint, List<SavedOffset> offsets) {
+        Set<PartitionId> read =
+                checkpoint.offsets.stream().map(SavedOffset::partition).collect(Collectors.toSet());
+        Map<PartitionId, SavedOffset> lowest = new LinkedHashMap<>();
+        for (SavedOffset offset : offsets) {
+            PartitionId id = offset.partition();
+            if (read.contains(id)) {
+                lowest.put(id, offset);
+            } else if (offset.isStart()) {
+                lowest.put(id, new SavedOffset(group, id, 0, ""));
+            }
+        }
+        for (Checkpoint since : checkpoints.subList(checkpoints.lastIndexOf(checkpoint), checkpoints.size())) {
+            since.offsets.forEach(then ->
+                    lowest.computeIfPresent(then.partition(), (id, now) -> then.offset() < now.offset() ? then : now));
+        }
+        return List.copyOf(lowest.values());
+    }
+
+    void write(DataOutputStream whole) throws IOException {
+        Envelope.writeText(whole, group);
+        Envelope.writeList(whole, outputs, (topic, out) -> out.write(topic.toBytes()));
+        Envelope.writeList(whole, checkpoints, (checkpoint, out) -> {
+            Envelope.writeList(out, checkpoint.offsets, SavedOffset::write);
+            Envelope.writeList(out, checkpoint.ends.entrySet(), SavedStage::writeEnd);
+        });
+    }
+
+    private static void writeEnd(Map.Entry<PartitionId, Long> end, DataOutputStream out) throws IOException {
+        Envelope.writePartition(out, end.getKey());
+        out.writeLong(end.getValue());
+    }
+
+    static SavedStage read(DataInputStream whole) throws IOException {
+        return new SavedStage(
+                Envelope.readText(whole),
+                new TreeSet<>(Envelope.readList(whole, in -> new TopicId(in.readLong(), in.readLong()))),
+                Envelope.readList(whole, in -> new Checkpoint(Envelope.readList(in, SavedOffset::read), readEnds(in))));
+    }
+
+    private static SortedMap<PartitionId, Long> readEnds(DataInputStream in) throws IOException {
+        SortedMap<PartitionId, Long> ends = new TreeMap<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            ends.put(Envelope.readPartition(in), in.readLong());
+        }
+        return ends;
+    }
+}

@@ -1,0 +1,233 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.metadata.codec.CommandParts;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Decides the next step of a cluster's restore. The progress is stored where the steps take effect: in the metadata, and
+ * at the coordinators. So a new instance, on any broker, skips what is done and continues. Pure.
+ *
+ * <pre>
+ * begin ─▶ settings ─▶ users and ACLs ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
+ * </pre>
+ */
+final class ClusterRestoreSteps {
+    /** An interruption costs the work on so many partitions or groups at most. */
+    private static final int AT_ONCE = 64;
+
+    /** What the shell is to do. It asks for the next step once this one has succeeded. */
+    sealed interface Step {
+        record Decide(MetadataCommand command) implements Step {}
+
+        record GrantAccess(List<AccessEntry> entries) implements Step {}
+
+        /** Answered with {@link ClusterRestoreSteps#copied}. */
+        record CopyManifests(List<StoredLog> logs) implements Step {}
+
+        /** Each refusal is told to {@link ClusterRestoreSteps#refused}. */
+        record GiveOffsets(List<Offsets> offsets) implements Step {}
+
+        record Done() implements Step {}
+    }
+
+    /** Those of one group or queue. */
+    record Offsets(String name, boolean isQueue, List<SavedOffset> offsets) {}
+
+    private enum Phase {
+        BEGIN,
+        SETTINGS,
+        MANIFESTS,
+        TOPICS,
+        OFFSETS,
+        FINISH,
+        DONE
+    }
+
+    private final ClusterBackup backup;
+    private final RestorePlan plan;
+    private final Supplier<OriginRecord> finished;
+    private final long nextProducerId;
+    private final LongSupplier random;
+    private final Deque<Step> due = new ArrayDeque<>();
+    private final List<String> notes = new ArrayList<>();
+    private Phase phase = Phase.BEGIN;
+
+    /** {@code finished} gives the record that ends the restore. */
+    ClusterRestoreSteps(
+            ClusterBackup backup,
+            RestorePlan plan,
+            Supplier<OriginRecord> finished,
+            long nextProducerId,
+            LongSupplier random) {
+        this.backup = backup;
+        this.plan = plan;
+        this.finished = finished;
+        this.nextProducerId = nextProducerId;
+        this.random = random;
+    }
+
+    Step next(ClusterImage image) {
+        if (phase.compareTo(Phase.FINISH) < 0
+                && image.remote().origin().filter(OriginRecord::isComplete).isPresent()) {
+            // Another broker has finished. Nothing is restored twice, or what was deleted since would come back.
+            due.clear();
+            phase = Phase.FINISH;
+        }
+        while (due.isEmpty()) {
+            phase = switch (phase) {
+                case BEGIN -> {
+                    take(new RestoreStep.Begin(backup.image().clusterId(), nextProducerId));
+                    yield Phase.SETTINGS;
+                }
+                case SETTINGS -> {
+                    restoreSettings(image);
+                    yield Phase.MANIFESTS;
+                }
+                case MANIFESTS -> {
+                    copyManifests(image);
+                    yield Phase.TOPICS;
+                }
+                case TOPICS -> {
+                    createTopics(image);
+                    yield Phase.OFFSETS;
+                }
+                case OFFSETS -> {
+                    giveOffsets(image);
+                    yield Phase.FINISH;
+                }
+                case FINISH -> {
+                    take(new RestoreStep.Finish(finished.get()));
+                    yield Phase.DONE;
+                }
+                case DONE -> {
+                    due.add(new Step.Done());
+                    yield Phase.DONE;
+                }
+            };
+        }
+        return due.removeFirst();
+    }
+
+    private void take(RestoreStep step) {
+        due.add(decision(step));
+    }
+
+    private static Step decision(RestoreStep step) {
+        return new Step.Decide(new MetadataCommand.RestoreFromStorage(step));
+    }
+
+    private static <T> List<Step> inParts(List<T> items, Function<List<T>, RestoreStep> step) {
+        return CommandParts.of(items, part -> new MetadataCommand.RestoreFromStorage(step.apply(part))).stream()
+                .filter(part -> !part.isEmpty())
+                .map(part -> decision(step.apply(part)))
+                .toList();
+    }
+
+    private static List<Step> adoption(List<RemoteLogRecord> pointers) {
+        return inParts(pointers, part -> new RestoreStep.Adopt(part, List.of()));
+    }
+
+    /** The settings come before the topics, as they may hold their retention. */
+    private void restoreSettings(ClusterImage image) {
+        RestoredSettings missing = new RestoredSettings(backup.image(), image);
+        missing.settings().forEach(command -> due.add(new Step.Decide(command)));
+        missing.access().forEach(entries -> due.add(new Step.GrantAccess(entries)));
+    }
+
+    private void copyManifests(ClusterImage image) {
+        Stream.concat(plan.topics().stream(), plan.deletedTopics().stream())
+                .flatMap(topic -> topic.logs().stream())
+                .filter(log -> lacksPointer(image, log.id()))
+                .gather(Gatherers.windowFixed(AT_ONCE))
+                .forEach(logs -> due.add(new Step.CopyManifests(logs)));
+    }
+
+    private static boolean lacksPointer(ClusterImage image, PartitionId id) {
+        return RestoreRules.isNew(image, id.topic()) && image.remote().log(id).generation() == 0;
+    }
+
+    void copied(List<RemoteLogRecord> pointers) {
+        adoption(pointers).reversed().forEach(due::addFirst);
+    }
+
+    private void createTopics(ClusterImage image) {
+        // A partition whose records have expired while the store was down has a start, but no manifest.
+        due.addAll(adoption(backup.image().remote().logs().stream()
+                .filter(pointer -> !pointer.hasManifest() && pointer.extent().endOffset() > 0)
+                .filter(pointer -> lacksPointer(image, pointer.id()))
+                .toList()));
+        due.addAll(inParts(missing(image, plan.deletedTopics()), part -> new RestoreStep.Adopt(List.of(), part)));
+        missing(image, plan.topics()).forEach(topic -> take(new RestoreStep.Create(topic, random.getAsLong())));
+    }
+
+    private static List<DeletedTopicRecord> missing(ClusterImage image, List<RestorePlan.PlannedTopic> topics) {
+        return topics.stream()
+                .filter(topic -> RestoreRules.isNew(image, topic.id()))
+                .map(RestorePlan.PlannedTopic::shape)
+                .toList();
+    }
+
+    private void giveOffsets(ClusterImage image) {
+        OffsetPlan offsets = offsetPlan(image);
+        Stream.concat(
+                        offsets.groups().entrySet().stream()
+                                .map(one -> new Offsets(one.getKey(), false, one.getValue())),
+                        offsets.queues().entrySet().stream()
+                                .map(one -> new Offsets(one.getKey(), true, one.getValue())))
+                .gather(Gatherers.windowFixed(AT_ONCE))
+                .forEach(some -> due.add(new Step.GiveOffsets(some)));
+    }
+
+    /** What an earlier run has adopted counts, as a source that still runs may have uploaded more since. */
+    OffsetPlan offsetPlan(ClusterImage image) {
+        SortedMap<PartitionId, RemoteExtent> extents = plan.extents();
+        if (phase != Phase.BEGIN) {
+            extents.keySet().removeIf(id -> image.partition(id).isEmpty());
+            extents.replaceAll((id, planned) -> image.remote().log(id).extent());
+        }
+        return new OffsetPlan(backup, plan.topics(), extents);
+    }
+
+    /**
+     * Throws if another attempt can succeed. Otherwise the name is only noted, because a restore that never ends would
+     * keep the cluster from writing backups.
+     */
+    void refused(Offsets offsets, RestoreException refusal) {
+        String trouble = "the offsets of " + (offsets.isQueue() ? "queue " : "group ")
+                + TopicRules.abbreviate(offsets.name()) + " are not restored: " + refusal.getMessage();
+        boolean isForGood = switch (refusal.code()) {
+            case INCONSISTENT_GROUP_PROTOCOL, INVALID_GROUP_ID, INVALID_REQUEST -> true;
+            default -> false;
+        };
+        if (!isForGood) {
+            throw new RestoreException(trouble, refusal);
+        }
+        notes.add(trouble);
+    }
+
+    /** Sentences about what was refused. */
+    List<String> notes() {
+        return notes;
+    }
+}

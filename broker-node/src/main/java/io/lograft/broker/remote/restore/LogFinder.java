@@ -1,0 +1,269 @@
+package io.lograft.broker.remote.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.EpochStart;
+import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds what the partitions of a lost cluster have in the store. If a manifest is lost, it is rebuilt from the objects.
+ *
+ * @param saved the cluster's metadata. Uploads cause no backup, so its pointers may be far behind
+ */
+record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
+    /**
+     * What one partition yields, and what the operator has to know about it.
+     *
+     * @param leavesRecords some of its objects cannot be used, because one beside them is lost
+     */
+    record Found(PartitionId id, Optional<StoredLog> log, List<String> notes, boolean leavesRecords) {
+        Found(PartitionId id, Optional<StoredLog> log) {
+            this(id, log, List.of(), false);
+        }
+
+        Found with(String note) {
+            return new Found(id, log, List.of(note), leavesRecords);
+        }
+
+        Found leaving(String note) {
+            return new Found(id, log, List.of(note), true);
+        }
+    }
+
+    /** Of all partitions that have keys, or had uploaded records. */
+    CompletableFuture<List<Found>> all() {
+        return bucket.eachPartition(saved.clusterId(), this::among).thenCompose(listed -> {
+            Set<PartitionId> seen = listed.stream().map(Found::id).collect(Collectors.toSet());
+            List<PartitionId> unlisted = saved.remote().logs().stream()
+                    .filter(pointer -> pointer.extent().hasRecords() && !seen.contains(pointer.id()))
+                    .map(RemoteLogRecord::id)
+                    .toList();
+            return Turns.each(unlisted, BucketReader.WIDTH, id -> among(id, List.of()))
+                    .thenApply(others ->
+                            Stream.concat(listed.stream(), others.stream()).toList());
+        });
+    }
+
+    /** Why the objects must not be taken over, which would delete the only copy of some records. */
+    Optional<String> obstacleToTakeOver(List<Found> found) {
+        List<String> directories = found.stream()
+                .filter(Found::leavesRecords)
+                .map(one -> RemoteKeys.ofPartition(saved.clusterId(), one.id()))
+                .toList();
+        return directories.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the objects are not taken over, because that could delete records which are not restored;"
+                                + " first move the unused objects away from " + Amount.some(directories));
+    }
+
+    CompletableFuture<Found> among(PartitionId id, List<Listed> keys) {
+        List<Listed> objects = StoredManifests.ofKind(keys, RemoteKeys.OBJECT);
+        return StoredManifests.among(bucket, keys)
+                .thenCompose(manifests -> manifests
+                        .chosen()
+                        .map(log -> withLaterObjects(log, objects))
+                        .orElseGet(() -> withoutManifest(id, objects, manifests.unreadable())));
+    }
+
+    /** The newest manifest may be lost while the one before it is not swept yet, or may never have been written. */
+    private CompletableFuture<Found> withLaterObjects(StoredLog log, List<Listed> objects) {
+        RemoteExtent extent = log.pointer().extent();
+        List<Listed> later = objects.stream()
+                .filter(object -> !extent.isBackup() && nameOf(object).number() >= extent.endOffset())
+                .filter(object -> nameOf(object).leaderEpoch() >= log.leaderEpoch())
+                .toList();
+        return open(later).thenCompose(opened -> {
+            List<RemoteObject> chain = ObjectChain.last(opened, false)
+                    .map(last -> ObjectChain.upTo(last, opened, extent.endOffset()))
+                    .orElse(List.of());
+            Found found = new Found(log.id(), Optional.of(log));
+            if (chain.isEmpty()) {
+                return completedFuture(found);
+            }
+            if (chain.getFirst().baseOffset() != extent.endOffset()) {
+                return completedFuture(found.leaving(log.name() + " ends at offset " + extent.endOffset()
+                        + ", because the object that follows is lost; the later objects are not used"));
+            }
+            return bucket.downloads()
+                    .manifest(log.pointer().manifestKey())
+                    .thenCompose(manifest -> rebuilt(manifest, chain, log.missing()))
+                    .thenApply(longer -> new Found(log.id(), Optional.of(longer)));
+        });
+    }
+
+    private CompletableFuture<Found> withoutManifest(PartitionId id, List<Listed> own, Optional<String> unreadable) {
+        RemoteLogRecord known = saved.remote().log(id);
+        Optional<DeletedTopicRecord> topic = saved.topic(id.topic())
+                .map(RestoreRules::shapeOf)
+                .or(() -> Optional.ofNullable(saved.remote().deletedTopics().get(id.topic())));
+        Found nothing = new Found(id, Optional.empty());
+        boolean isGivenUp = (!known.hasManifest() && known.generation() > 0)
+                || topic.filter(DeletedTopicRecord::isPurging).isPresent();
+        if (isGivenUp || (own.isEmpty() && !known.extent().hasRecords())) {
+            return completedFuture(nothing);
+        }
+        if (topic.isEmpty()) {
+            return completedFuture(nothing.leaving("the objects below " + RemoteKeys.ofPartition(saved.clusterId(), id)
+                    + " are not used, because they have no manifest and the backup lacks their topic"));
+        }
+        Manifest empty = emptyManifest(id, topic.get(), known);
+        String trouble = empty.topic().name() + "-" + id.partition() + " has no manifest"
+                + unreadable.map(why -> " (" + why + ")").orElse("");
+        return chainOf(empty, own).thenCompose(chain -> {
+            if (chain.isEmpty()) {
+                String note = trouble + " and no intact last object, so it comes back empty";
+                return completedFuture(own.isEmpty() ? nothing.with(note) : nothing.leaving(note));
+            }
+            boolean hasGap = chain.getFirst().baseOffset() > known.extent().startOffset()
+                    && own.stream()
+                            .anyMatch(object ->
+                                    nameOf(object).number() < chain.getFirst().baseOffset());
+            return rebuilt(empty, chain, List.of()).thenApply(log -> {
+                Found found = new Found(id, Optional.of(log));
+                RemoteExtent extent = log.pointer().extent();
+                String note = trouble + ", so one is rebuilt from its objects, with the offsets " + extent.startOffset()
+                        + " to " + (extent.endOffset() - 1);
+                return hasGap
+                        ? found.leaving(note + "; the older objects are not used, because one is lost")
+                        : found.with(note + "; records that were deleted from its start may be back");
+            });
+        });
+    }
+
+    /** If the cluster was itself restored, the partition's older objects are those of the clusters before it. */
+    private CompletableFuture<List<RemoteObject>> chainOf(Manifest empty, List<Listed> own) {
+        List<String> formerClusters = Stream.concat(
+                        saved.remote().origin().map(OriginRecord::source).stream(), saved.remote().takenOver().stream())
+                .distinct()
+                .toList();
+        RemoteExtent known = saved.remote().log(empty.id()).extent();
+        return Turns.each(
+                        formerClusters,
+                        1,
+                        cluster -> bucket.store().listAll(RemoteKeys.ofPartition(cluster, empty.id())))
+                .thenApply(lists -> lists.stream()
+                        .flatMap(keys -> StoredManifests.ofKind(keys, RemoteKeys.OBJECT).stream())
+                        .filter(object -> nameOf(object).number() < known.endOffset())
+                        .toList())
+                .thenCompose(former -> open(former))
+                .thenCompose(former -> open(own).thenApply(objects -> {
+                    List<RemoteObject> all =
+                            Stream.concat(former.stream(), objects.stream()).toList();
+                    List<RemoteObject> ends = objects.isEmpty()
+                            ? former.stream()
+                                    .filter(object -> object.nextOffset() == known.endOffset())
+                                    .toList()
+                            : objects;
+                    return ObjectChain.last(ends, empty.extent().isBackup())
+                            .map(last -> ObjectChain.upTo(last, all, known.startOffset()))
+                            .orElse(List.of());
+                }));
+    }
+
+    private static Manifest emptyManifest(PartitionId id, DeletedTopicRecord shape, RemoteLogRecord known) {
+        SortedMap<String, String> settings = shape.topic().configs();
+        boolean isBackup = known.hasManifest()
+                ? known.extent().isBackup()
+                : SettingTable.CLEANUP_POLICY.ofTopic(settings).orElse(Set.of()).contains(SettingTable.COMPACT);
+        long start = known.extent().startOffset();
+        int partitionCount = Math.max(shape.partitionCount(), id.partition() + 1);
+        return new Manifest(
+                id,
+                known.generation(),
+                new Manifest.Topic(shape.topic().name(), partitionCount, shape.replicationFactor(), settings),
+                new RemoteExtent(isBackup, start, start, 0, -1, 0, List.of()),
+                0,
+                List.of());
+    }
+
+    /** The objects count as uploaded now, which keeps them at least long enough. */
+    private CompletableFuture<List<RemoteObject>> open(List<Listed> objects) {
+        return Turns.each(
+                        objects,
+                        2,
+                        object -> Downloads.unlessLost(bucket.downloads().open(object, wallMs)))
+                .thenApply(opened -> opened.stream().flatMap(Optional::stream).toList());
+    }
+
+    /** A manifest followed by these objects. Its key is only a name, which tells the epoch of the last upload. */
+    private CompletableFuture<StoredLog> rebuilt(Manifest before, List<RemoteObject> chain, List<String> missing) {
+        RemoteObject last = chain.getLast();
+        List<RemoteObject> entries =
+                Stream.concat(before.entries().stream(), chain.stream()).toList();
+        return epochsUpTo(last, before.extent().epochs()).thenApply(epochs -> {
+            RemoteExtent extent = new RemoteExtent(
+                    before.extent().isBackup(),
+                    Math.max(before.extent().startOffset(), entries.getFirst().baseOffset()),
+                    last.nextOffset(),
+                    entries.stream().mapToLong(RemoteObject::sizeBytes).sum(),
+                    entries.stream()
+                            .mapToLong(RemoteObject::maxTimestampMs)
+                            .max()
+                            .orElse(-1),
+                    // The plan shows this time, and an object knows only those of its records.
+                    Math.clamp(
+                            last.maxTimestampMs(),
+                            Math.min(wallMs, Math.max(1, before.extent().uploadedMs())),
+                            wallMs),
+                    epochs);
+            Manifest manifest = new Manifest(before.id(), before.generation() + 1, before.topic(), extent, 0, entries);
+            RemoteKeys keys = new RemoteKeys(
+                    RemoteKeys.ofPartition(saved.clusterId(), before.id()), Math.toIntExact(ObjectChain.epochOf(last)));
+            return new StoredLog(
+                    manifest.pointer(keys.key(RemoteKeys.MANIFEST, manifest.generation(), 0)),
+                    manifest.topic(),
+                    missing,
+                    Optional.of(manifest));
+        });
+    }
+
+    /** A replica compares its log with the epoch at the remote end. The last chunk is enough to tell that. */
+    private CompletableFuture<List<EpochStart>> epochsUpTo(RemoteObject last, List<EpochStart> known) {
+        Downloads downloads = bucket.downloads();
+        return Downloads.unlessLost(downloads
+                        .index(last)
+                        .thenCompose(
+                                index -> downloads.chunk(last, index.chunks().getLast())))
+                .thenApply(chunk -> {
+                    List<EpochStart> epochs = new ArrayList<>(known);
+                    ByteBuffer batches = chunk.orElseGet(() -> ByteBuffer.allocate(0));
+                    for (int position = 0; position < batches.limit(); ) {
+                        BatchHeader header = BatchHeader.read(batches, position);
+                        if (epochs.isEmpty() || epochs.getLast().epoch() < header.leaderEpoch()) {
+                            epochs.add(new EpochStart(
+                                    header.leaderEpoch(), Math.max(last.baseOffset(), header.baseOffset())));
+                        }
+                        position += header.sizeBytes();
+                    }
+                    return epochs.subList(Math.max(0, epochs.size() - RemoteExtent.EPOCHS_MAX), epochs.size());
+                });
+    }
+
+    private static RemoteKeys.Name nameOf(Listed object) {
+        return StoredManifests.nameOf(object.key());
+    }
+}

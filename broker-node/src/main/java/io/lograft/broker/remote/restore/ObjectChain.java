@@ -1,0 +1,48 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.RemoteObject;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses a partition's objects without a manifest. An object holds only committed records, and an upload begins only
+ * where a committed one has ended. So the last object leads back through the committed ones. Pure.
+ */
+final class ObjectChain {
+    private static final Comparator<RemoteObject> BY_EPOCH = Comparator.comparingLong(ObjectChain::epochOf);
+    private static final Comparator<RemoteObject> BY_END = Comparator.comparingLong(RemoteObject::nextOffset);
+
+    private ObjectChain() {}
+
+    static long epochOf(RemoteObject object) {
+        return StoredManifests.nameOf(object.key()).leaderEpoch();
+    }
+
+    /**
+     * A tier ends with what its latest leader has uploaded, as an earlier one may have had other records there. The
+     * latest leader of a backup may have been in the middle of uploading the whole log again.
+     */
+    static Optional<RemoteObject> last(List<RemoteObject> objects, boolean isBackup) {
+        return objects.stream().max(isBackup ? BY_END.thenComparing(BY_EPOCH) : BY_EPOCH.thenComparing(BY_END));
+    }
+
+    /** The objects that lead up to this one without a gap, ascending, and not from further back than an offset. */
+    static List<RemoteObject> upTo(RemoteObject last, List<RemoteObject> objects, long fromOffset) {
+        Map<Long, RemoteObject> byEnd = objects.stream()
+                .filter(object -> object.baseOffset() < object.nextOffset() && epochOf(object) <= epochOf(last))
+                .collect(Collectors.toMap(RemoteObject::nextOffset, object -> object, BinaryOperator.maxBy(BY_EPOCH)));
+        Deque<RemoteObject> chain = new ArrayDeque<>();
+        for (RemoteObject next = last;
+                next != null && next.nextOffset() > fromOffset;
+                next = byEnd.get(next.baseOffset())) {
+            chain.addFirst(next);
+        }
+        return List.copyOf(chain);
+    }
+}

@@ -1,0 +1,209 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.SavedStage;
+import io.lograft.broker.remote.format.SavedStage.Checkpoint;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.Amount;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.GroupAtRisk;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Where groups and queues continue after the restore of a cluster. Offsets are saved far more often than records are
+ * uploaded. So a saved offset may stand for work whose output is lost, and that work has to be done again. Pure.
+ */
+final class OffsetPlan {
+    private final ClusterImage saved;
+    private final SortedMap<PartitionId, RemoteExtent> extents;
+    private final Map<TopicId, TopicRecord> topics = new HashMap<>();
+    private final SortedMap<String, List<SavedOffset>> groups = new TreeMap<>();
+    private final SortedMap<String, List<SavedOffset>> queues = new TreeMap<>();
+    private final List<GroupAtRisk> atRisk = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    /** {@code extents} has each restored partition. */
+    OffsetPlan(
+            ClusterBackup backup,
+            List<RestorePlan.PlannedTopic> planned,
+            SortedMap<PartitionId, RemoteExtent> extents) {
+        this.saved = backup.image();
+        this.extents = extents;
+        planned.forEach(topic -> topics.put(topic.id(), topic.shape().topic()));
+        Map<String, SavedStage> groupStages = byName(backup.groups().stages());
+        restorable(backup.groups())
+                .forEach((group, offsets) -> groups.put(group, ofGroup(group, offsets, groupStages.get(group))));
+        Map<String, SavedStage> queueStages = byName(backup.queues().stages());
+        restorable(backup.queues()).forEach((queue, offsets) -> {
+            if (groups.containsKey(queue)) {
+                notes.add("queue " + queue + " is not restored, because a consumer group has its name");
+            } else {
+                queues.put(queue, withAllPartitions(queue, ofQueue(queue, offsets, queueStages.get(queue))));
+            }
+        });
+    }
+
+    private static Map<String, SavedStage> byName(List<SavedStage> stages) {
+        return stages.stream().collect(Collectors.toMap(SavedStage::group, stage -> stage, (one, other) -> other));
+    }
+
+    /** An offset beyond the restored end would skip the records that are written next. */
+    private SortedMap<String, List<SavedOffset>> restorable(SavedProgress progress) {
+        return SavedOffset.byGroup(progress.offsets().stream()
+                .filter(offset -> extents.containsKey(offset.partition()))
+                .map(offset -> offset.upTo(endOf(offset.partition())))
+                .toList());
+    }
+
+    private long endOf(PartitionId partition) {
+        return extents.getOrDefault(partition, RemoteExtent.NONE).endOffset();
+    }
+
+    /** {@code stage} is null for a group that is not known to have committed in a transaction. */
+    private List<SavedOffset> ofGroup(String group, List<SavedOffset> offsets, SavedStage stage) {
+        if (stage != null) {
+            return agreed(GroupAtRisk.newBuilder().setName(group), offsets, stage);
+        }
+        long inputCount = offsets.stream()
+                .map(offset -> offset.partition().topic())
+                .distinct()
+                .count();
+        if (topics.size() > inputCount) {
+            risk(
+                    GroupAtRisk.newBuilder().setName(group),
+                    offsets,
+                    "the backup does not show whether it writes to other topics");
+        }
+        return offsets;
+    }
+
+    /** {@code stage} is null for a queue without dead letters, and in a backup from before metadata version 6. */
+    private List<SavedOffset> ofQueue(String queue, List<SavedOffset> offsets, SavedStage stage) {
+        GroupAtRisk.Builder who = GroupAtRisk.newBuilder().setName(queue).setIsQueue(true);
+        SortedSet<TopicId> letters = new TreeSet<>();
+        SettingTable.SHARE_DEAD_LETTER_TOPIC
+                .ofGroup(saved.settings(SettingsOwner.group(queue)))
+                .flatMap(saved::topic)
+                .ifPresent(topic -> letters.add(topic.id()));
+        return stage == null && letters.isEmpty()
+                ? offsets
+                : agreed(who, offsets, stage == null ? new SavedStage(queue, letters, List.of()) : stage);
+    }
+
+    private List<SavedOffset> agreed(GroupAtRisk.Builder who, List<SavedOffset> offsets, SavedStage stage) {
+        Optional<Checkpoint> covered = stage.newestCovered(this::isUploaded, this::endOf);
+        List<SavedOffset> agreed = covered.map(checkpoint -> stage.backTo(checkpoint, offsets).stream()
+                        .map(this::fromStart)
+                        .toList())
+                .orElse(offsets);
+        long againCount = passedCount(offsets) - passedCount(agreed);
+        if (againCount > 0) {
+            notes.add((who.getIsQueue() ? "queue " : "group ") + who.getName() + " goes back by "
+                    + Amount.of(againCount, "offset") + ", because what it wrote to "
+                    + names(stage.outputs(), id -> true)
+                    + " after that may not be restored; it may write some of that twice");
+        }
+        boolean wroteToEmptied = stage.checkpoints().isEmpty()
+                || stage.checkpoints().stream()
+                        .anyMatch(checkpoint -> !checkpoint.isCovered(this::isEmptied, this::endOf));
+        if (wroteToEmptied && stage.outputs().stream().anyMatch(this::isEmptied)) {
+            risk(
+                    who,
+                    agreed,
+                    "it writes to " + names(stage.outputs(), this::isEmptied) + ", which does not use remote storage");
+        } else if (covered.isEmpty()) {
+            risk(
+                    who,
+                    agreed,
+                    "no saved offset is known to agree with what is restored of " + names(stage.outputs(), id -> true));
+        }
+        return agreed;
+    }
+
+    private boolean isUploaded(TopicId id) {
+        return topics.containsKey(id)
+                && SettingTable.REMOTE_STORAGE.ofTopic(topics.get(id).configs()).orElse(false);
+    }
+
+    /** True for a topic that comes back without its records. */
+    private boolean isEmptied(TopicId id) {
+        return topics.containsKey(id) && !isUploaded(id);
+    }
+
+    private String names(Set<TopicId> ids, Predicate<TopicId> filter) {
+        return Amount.some(ids.stream()
+                .filter(filter.and(topics::containsKey))
+                .map(id -> topics.get(id).name())
+                .sorted()
+                .toList());
+    }
+
+    /** An offset below the start would be reset by the consumer's policy, which may be to skip to the end. */
+    private SavedOffset fromStart(SavedOffset offset) {
+        long start = extents.get(offset.partition()).startOffset();
+        return new SavedOffset(offset.group(), offset.partition(), Math.max(start, offset.offset()), offset.metadata());
+    }
+
+    /** How many restored offsets a group passes over if it continues at these. */
+    private long passedCount(List<SavedOffset> offsets) {
+        return offsets.stream()
+                .filter(SavedOffset::isStart)
+                .mapToLong(offset -> fromStart(offset).offset()
+                        - extents.get(offset.partition()).startOffset())
+                .sum();
+    }
+
+    private void risk(GroupAtRisk.Builder who, List<SavedOffset> offsets, String reason) {
+        if (passedCount(offsets) > 0) {
+            atRisk.add(who.setReason(reason).build());
+        }
+    }
+
+    /** A queue saves only the partitions that it has started on. The others were added later, and are read whole. */
+    private List<SavedOffset> withAllPartitions(String queue, List<SavedOffset> started) {
+        SortedMap<PartitionId, SavedOffset> all = new TreeMap<>();
+        started.forEach(offset -> all.put(offset.partition(), offset));
+        for (TopicId topic : started.stream()
+                .filter(SavedOffset::isStart)
+                .map(offset -> offset.partition().topic())
+                .distinct()
+                .toList()) {
+            extents.subMap(new PartitionId(topic, 0), new PartitionId(topic, Integer.MAX_VALUE))
+                    .forEach((id, extent) -> all.putIfAbsent(id, new SavedOffset(queue, id, extent.startOffset(), "")));
+        }
+        return List.copyOf(all.values());
+    }
+
+    SortedMap<String, List<SavedOffset>> groups() {
+        return groups;
+    }
+
+    SortedMap<String, List<SavedOffset>> queues() {
+        return queues;
+    }
+
+    /** The groups and queues that may skip records whose output is lost. */
+    List<GroupAtRisk> atRisk() {
+        return atRisk;
+    }
+
+    List<String> notes() {
+        return notes;
+    }
+}

@@ -1,0 +1,56 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * Repeats the calls that a store refuses. A large restore makes so many that some always fail. Safe for use by several
+ * threads.
+ *
+ * @param pause completes after so many milliseconds
+ */
+record PatientStore(StoreCalls store, LongFunction<CompletableFuture<Void>> pause) implements StoreCalls {
+    /** The pauses between them add up to about 13 seconds. */
+    static final int ATTEMPTS = 8;
+
+    private static final long FIRST_PAUSE_MS = 100;
+
+    private <T> CompletableFuture<T> patiently(Supplier<CompletableFuture<T>> call, int failures) {
+        return call.get()
+                .exceptionallyCompose(failure -> failures + 1 == ATTEMPTS || StoreException.isLoss(failure)
+                        ? CompletableFuture.failedFuture(failure)
+                        : pause.apply(FIRST_PAUSE_MS << failures).thenCompose(over -> patiently(call, failures + 1)));
+    }
+
+    @Override
+    public CompletableFuture<Void> put(String key, List<ByteBuffer> parts) {
+        return patiently(
+                () -> store.put(key, parts.stream().map(ByteBuffer::duplicate).toList()), 0);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key) {
+        return patiently(() -> store.get(key), 0);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key, long position, int sizeBytes) {
+        return patiently(() -> store.get(key, position, sizeBytes), 0);
+    }
+
+    @Override
+    public CompletableFuture<List<Listed>> list(String prefix, String afterKey) {
+        return patiently(() -> store.list(prefix, afterKey), 0);
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(List<String> keys) {
+        return patiently(() -> store.delete(keys), 0);
+    }
+}

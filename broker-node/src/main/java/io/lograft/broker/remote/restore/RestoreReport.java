@@ -1,0 +1,91 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Quota;
+import io.lograft.access.StoredPassword;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.placement.TopicPlacement;
+import io.lograft.model.Amount;
+import io.lograft.proto.v1.RestorableTopic;
+import io.lograft.proto.v1.RestoreClusterResponse;
+import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+
+/** Tells the operator what a restore brings back. Pure. */
+final class RestoreReport {
+    private RestoreReport() {}
+
+    static RestoreClusterResponse.Builder ofState(String source, ClusterImage image) {
+        return RestoreClusterResponse.newBuilder()
+                .setSourceClusterId(source)
+                .setIsTakenOver(!image.remote().takenOver().isEmpty());
+    }
+
+    static RestoreClusterResponse.Builder ofCluster(
+            ClusterBackup backup, RestorePlan plan, OffsetPlan offsets, ClusterImage image) {
+        Collection<AccessEntry> access = backup.image().access().values();
+        RestoreClusterResponse.Builder report = ofState(backup.image().clusterId(), image)
+                .setMetadataSavedMs(backup.metadata().timeMs())
+                .setOffsetsSavedMs(backup.offsetsMs())
+                .setUserCount((int) access.stream()
+                        .filter(StoredPassword.class::isInstance)
+                        .map(entry -> ((StoredPassword) entry).user())
+                        .distinct()
+                        .count())
+                .setAclCount((int)
+                        access.stream().filter(AccessRule.class::isInstance).count())
+                .setQuotaCount(
+                        (int) access.stream().filter(Quota.class::isInstance).count())
+                .setGroupCount(offsets.groups().size())
+                .setQueueCount(offsets.queues().size())
+                .addAllGroupsAtRisk(offsets.atRisk())
+                .addAllNotes(backup.notes())
+                .addAllNotes(plan.notes())
+                .addAllNotes(offsets.notes());
+        int liveCount = TopicPlacement.candidates(image).size();
+        List<String> reduced = new ArrayList<>();
+        for (RestorePlan.PlannedTopic topic : plan.topics()) {
+            int replicaCount = Math.min(topic.shape().replicationFactor(), liveCount);
+            report.addTopics(ofTopic(
+                            topic.shape(),
+                            topic.logs().stream().map(StoredLog::pointer).toList())
+                    .setReplicationFactor(replicaCount));
+            if (replicaCount < topic.shape().replicationFactor()) {
+                reduced.add(topic.shape().topic().name());
+            }
+        }
+        if (!reduced.isEmpty()) {
+            report.addNotes("only " + Amount.present(liveCount, "broker")
+                    + " live, so these topics get fewer replicas than they had: " + Amount.some(reduced));
+        }
+        return report;
+    }
+
+    /** What comes back of a topic with these pointers. */
+    static RestorableTopic.Builder ofTopic(DeletedTopicRecord topic, Collection<RemoteLogRecord> pointers) {
+        List<RemoteExtent> extents = pointers.stream()
+                .filter(pointer -> pointer.id().partition() < topic.partitionCount())
+                .map(RemoteLogRecord::extent)
+                .filter(RemoteExtent::hasRecords)
+                .toList();
+        LongSummaryStatistics uploads =
+                extents.stream().mapToLong(RemoteExtent::uploadedMs).summaryStatistics();
+        return RestorableTopic.newBuilder()
+                .setName(topic.topic().name())
+                .setTopicId(WireBytes.topicId(topic.topic().id()))
+                .setPartitionCount(topic.partitionCount())
+                .setReplicationFactor(topic.replicationFactor())
+                .setEmptyPartitionCount(topic.partitionCount() - extents.size())
+                .setSizeBytes(
+                        extents.stream().mapToLong(RemoteExtent::sizeBytes).sum())
+                .setOldestEndMs(extents.isEmpty() ? 0 : uploads.getMin())
+                .setNewestEndMs(extents.isEmpty() ? 0 : uploads.getMax());
+    }
+}

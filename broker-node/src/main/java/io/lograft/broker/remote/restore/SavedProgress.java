@@ -1,0 +1,43 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.NewestBackup;
+import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.SavedStage;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * The newest backups of the offsets of all groups, or of all queues.
+ *
+ * @param timeMs when the newest was written; 0 if there is none
+ * @param notes sentences about backups that could not be read
+ */
+record SavedProgress(List<SavedOffset> offsets, List<SavedStage> stages, long timeMs, List<String> notes) {
+    static CompletableFuture<SavedProgress> read(BucketReader bucket, String clusterId, BackupKeys kind) {
+        return bucket.store().listAll(kind.prefix(clusterId)).thenCompose(keys -> {
+            var shards = BackupKeys.versions(keys).stream()
+                    .collect(Collectors.groupingBy(BackupKeys.Version::directory, TreeMap::new, Collectors.toList()));
+            return Turns.each(
+                            List.copyOf(shards.values()),
+                            BucketReader.WIDTH,
+                            versions -> NewestBackup.among(bucket.store(), versions, OffsetsBackup::decode))
+                    .thenApply(SavedProgress::joined);
+        });
+    }
+
+    private static SavedProgress joined(List<NewestBackup<OffsetsBackup>> shards) {
+        List<OffsetsBackup> backups =
+                shards.stream().flatMap(shard -> shard.content().stream()).toList();
+        return new SavedProgress(
+                backups.stream().flatMap(backup -> backup.offsets().stream()).toList(),
+                backups.stream()
+                        .flatMap(backup -> backup.stages().orElse(List.of()).stream())
+                        .toList(),
+                shards.stream().mapToLong(NewestBackup::timeMs).max().orElse(0),
+                shards.stream().flatMap(shard -> shard.notes().stream()).toList());
+    }
+}

@@ -1,0 +1,114 @@
+package io.lograft.broker.remote.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.broker.remote.store.ObjectStore.Listed;
+import io.lograft.broker.remote.store.StoreException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * What a partition's manifests yield, found without the quorum's pointer.
+ *
+ * @param chosen empty if there is no manifest, or none is readable
+ * @param unreadable why the last one that was tried cannot be read
+ */
+record StoredManifests(Optional<StoredLog> chosen, Optional<String> unreadable) {
+    static final Comparator<String> OLDEST_FIRST = Comparator.comparing(
+            StoredManifests::nameOf,
+            Comparator.comparingLong(RemoteKeys.Name::leaderEpoch).thenComparingLong(RemoteKeys.Name::number));
+
+    /** The keys of one kind, without the remains of writes to a directory. */
+    static List<Listed> ofKind(List<Listed> keys, String kind) {
+        return keys.stream()
+                .filter(object -> object.key().endsWith(kind)
+                        && RemoteKeys.parse(object.key()).isPresent())
+                .toList();
+    }
+
+    static RemoteKeys.Name nameOf(String key) {
+        return RemoteKeys.parse(key).orElseThrow();
+    }
+
+    /**
+     * Chooses among the manifests of one partition.
+     *
+     * <p>The newest may never have been committed. It still holds only committed records, so it is taken if it is whole.
+     * But a successor may have swept some of its objects. Then the generation before it counts, of which the latest
+     * leader's manifest is the committed one. No older generation is taken, as all uploads after it would be lost.
+     */
+    static CompletableFuture<StoredManifests> among(BucketReader bucket, List<Listed> keys) {
+        Map<String, Long> sizes = new HashMap<>();
+        keys.forEach(object -> sizes.put(object.key(), object.sizeBytes()));
+        List<String> manifests = ofKind(keys, RemoteKeys.MANIFEST).stream()
+                .map(Listed::key)
+                .sorted(OLDEST_FIRST.reversed())
+                .toList();
+        CompletableFuture<StoredManifests> best =
+                completedFuture(new StoredManifests(Optional.empty(), Optional.empty()));
+        for (String key : manifests) {
+            long behind = nameOf(manifests.getFirst()).number() - nameOf(key).number();
+            if (behind < 0 || behind > 1) {
+                break;
+            }
+            best = best.thenCompose(
+                    before -> before.isWhole() ? completedFuture(before) : before.or(read(bucket, key, sizes)));
+        }
+        return best;
+    }
+
+    private boolean isWhole() {
+        return chosen.filter(log -> log.missing().isEmpty()).isPresent();
+    }
+
+    private CompletableFuture<StoredManifests> or(CompletableFuture<StoredLog> other) {
+        return other.thenApply(found -> chosen.filter(log ->
+                                        log.missing().size() <= found.missing().size())
+                                .isPresent()
+                        ? this
+                        : new StoredManifests(Optional.of(found), unreadable))
+                .exceptionallyCompose(failure -> StoreException.isLoss(failure)
+                        ? completedFuture(new StoredManifests(
+                                chosen,
+                                Optional.of(StoreException.unwrap(failure).getMessage())))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static CompletableFuture<StoredLog> read(BucketReader bucket, String key, Map<String, Long> sizes) {
+        // The objects of a cluster that this one was restored from are not in the listing.
+        String directory = key.substring(0, key.lastIndexOf('/') + 1);
+        Function<List<RemoteObject>, List<String>> absent = objects -> objects.stream()
+                .filter(object -> object.key().startsWith(directory))
+                .filter(object -> sizes.getOrDefault(object.key(), -1L) != object.storedBytes())
+                .map(RemoteObject::key)
+                .toList();
+        return bucket.downloads()
+                .manifest(key)
+                .thenCompose(manifest -> Turns.each(
+                                manifest.entries(),
+                                1,
+                                entry -> objectsOf(bucket, entry)
+                                        .thenApply(
+                                                objects -> objects.map(absent).orElse(List.of(entry.key()))))
+                        .thenApply(missing -> new StoredLog(
+                                manifest.pointer(key),
+                                manifest.topic(),
+                                missing.stream().flatMap(List::stream).toList(),
+                                Optional.empty())));
+    }
+
+    /** The objects that an entry stands for; empty for a page that is missing or damaged. */
+    static CompletableFuture<Optional<List<RemoteObject>>> objectsOf(BucketReader bucket, RemoteObject entry) {
+        return entry.isPage()
+                ? Downloads.unlessLost(bucket.downloads().page(entry))
+                : completedFuture(Optional.of(List.of(entry)));
+    }
+}

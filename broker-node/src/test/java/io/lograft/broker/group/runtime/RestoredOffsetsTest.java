@@ -1,0 +1,192 @@
+package io.lograft.broker.group.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.coordinator.ShardRecord;
+import io.lograft.broker.group.GroupEffect;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.GroupShard;
+import io.lograft.broker.group.GroupStanding;
+import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.TopicCatalog;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.Decision;
+import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.EpochStart;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a coordinator does with the offsets of a topic that is deleted and restored, with 20 of its records uploaded. */
+final class RestoredOffsetsTest {
+    private static final TopicId ORDERS = new TopicId(1, 1);
+    private static final TopicId RESULTS = new TopicId(2, 2);
+    private static final PartitionId FIRST = new PartitionId(ORDERS, 0);
+    private static final GroupShard.Clocks NOW = new GroupShard.Clocks(1_000, 1_000, true);
+    private static final GroupTransaction TRANSACTION = new GroupTransaction(7, 0, 1);
+
+    private final List<ShardRecord> log = new ArrayList<>();
+    private ClusterImage image = ClusterImage.empty();
+    private GroupShard shard;
+
+    @BeforeEach
+    void createATieredTopic() throws IOException {
+        BrokerId self = new BrokerId(1);
+        submit(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        submit(new MetadataCommand.RegisterBroker(
+                self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
+        submit(new MetadataCommand.UnfenceBroker(
+                new BrokerRef(self, image.brokers().get(self).epoch()), List.of()));
+        var tiered = new TreeMap<>(Map.of("remote.storage.enable", "true"));
+        submit(new MetadataCommand.CreateTopic(
+                ORDERS, "orders", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));
+        submit(new MetadataCommand.CreateTopic(
+                RESULTS, "results", 1, 1, tiered, TopicDefaults.STANDARD, 0, false, false));
+        upload(20, new EpochStart(0, 0));
+        failOver();
+    }
+
+    private void submit(MetadataCommand command) {
+        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+        assertThat(decision.reply().isOk()).as("%s", decision.reply()).isTrue();
+        image = image.apply(image.index() + 1, decision.records());
+    }
+
+    private void upload(long end, EpochStart... epochs) {
+        RemoteExtent extent = new RemoteExtent(false, 0, end, 1, 1, 1, List.of(epochs));
+        image = image.apply(image.index() + 1, List.of(new RemoteLogRecord(FIRST, end, "key", extent)));
+    }
+
+    /** Returns the first leader epoch after the restore. The coordinator hears of neither step. */
+    private int deleteAndRestore() {
+        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
+        return image.partition(FIRST).orElseThrow().leaderEpoch();
+    }
+
+    private TopicCatalog topics() {
+        return new ImageCatalog(image, (reader, topic) -> true);
+    }
+
+    private void failOver() throws IOException {
+        shard = new GroupShard(
+                new GroupSettings(1_000, 60_000, 10_000, 30_000, 50, 4, 10, 3_600_000),
+                (id, kind) -> {
+                    throw new AssertionError("no member joins");
+                },
+                topics(),
+                id -> id);
+        for (ShardRecord record : log) {
+            shard.replay(GroupRecordCodec.decode(record.key(), record.value()).orElseThrow());
+        }
+        decide(effects -> shard.loaded(NOW, effects));
+    }
+
+    private void decide(Consumer<List<GroupEffect>> call) {
+        List<GroupEffect> effects = new ArrayList<>();
+        call.accept(effects);
+        for (GroupEffect effect : effects) {
+            if (effect instanceof GroupEffect.Append append) {
+                append.records().forEach(record -> log.add(GroupRecordCodec.encode(record)));
+            }
+        }
+    }
+
+    private void ask(GroupRequest request) {
+        decide(effects -> shard.handle(1, request, NOW, effects));
+    }
+
+    private static GroupRequest.CommitOffsets commit(long offset) {
+        return new GroupRequest.CommitOffsets(
+                "billing",
+                GroupRequest.MemberRef.OUTSIDER,
+                List.of(new GroupRequest.OffsetCommit(FIRST, offset, -1, "")),
+                GroupRequest.CommitRules.ofKafka(0));
+    }
+
+    private GroupStanding standing() {
+        return shard.standings().iterator().next();
+    }
+
+    private long offset() {
+        return standing().offsets().get(FIRST).offset();
+    }
+
+    @Test
+    void aCoordinatorThatLoadsAfterTheRestoreLowersTheOffset() throws IOException {
+        ask(commit(50));
+        int epoch = deleteAndRestore();
+        upload(80, new EpochStart(0, 0), new EpochStart(epoch, 20));
+
+        failOver();
+
+        assertThat(offset()).isEqualTo(20);
+    }
+
+    @Test
+    void aCoordinatorThatWasPausedThroughTwoRestoresLowersItToTheFirstEnd() {
+        ask(commit(50));
+        int epoch = deleteAndRestore();
+        upload(80, new EpochStart(0, 0), new EpochStart(epoch, 20));
+        deleteAndRestore();
+
+        decide(effects -> shard.topicsChanged(topics(), NOW, effects));
+
+        assertThat(offset()).isEqualTo(20);
+    }
+
+    @Test
+    void offsetsThatAreCommittedAfterTheRestoreStay() throws IOException {
+        deleteAndRestore();
+        failOver();
+        ask(commit(50));
+
+        failOver();
+
+        assertThat(offset()).isEqualTo(50);
+    }
+
+    @Test
+    void anOffsetThatWasPendingThroughTheRestoreIsLoweredWhenItCommits() throws IOException {
+        ask(new GroupRequest.CommitInTransaction(commit(50), TRANSACTION));
+        deleteAndRestore();
+        failOver();
+
+        ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true));
+
+        assertThat(offset()).isEqualTo(20);
+    }
+
+    @Test
+    void theTopicsThatAGroupWritesToLastAsLongAsItsOffsets() throws IOException {
+        ask(new GroupRequest.CommitInTransaction(commit(5), TRANSACTION));
+        ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true, Set.of(RESULTS)));
+        failOver();
+        assertThat(standing().outputs()).containsExactly(RESULTS);
+
+        ask(new GroupRequest.Delete("billing"));
+        ask(commit(5));
+        failOver();
+        assertThat(standing().outputs()).isEmpty();
+    }
+}

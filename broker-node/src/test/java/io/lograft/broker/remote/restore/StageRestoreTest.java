@@ -1,0 +1,186 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.GroupAtRisk;
+import io.lograft.proto.v1.RestoreTopicResponse;
+import io.lograft.proto.v1.RewindOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A stage reads "input", and writes one result to "orders" for each record. Its offsets are saved every second. */
+final class StageRestoreTest {
+    private static final PartitionId INPUT = new PartitionId(new TopicId(7, 7), 0);
+    private static final PartitionId ADDED = new PartitionId(INPUT.topic(), 1);
+
+    private final TieredBroker broker =
+            new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=600000");
+
+    private BackupKeys kind = BackupKeys.GROUPS;
+    private Set<TopicId> outputs = Set.of(ORDERS.topic());
+    private int coordinatorEpoch;
+    private long doneCount;
+
+    @BeforeEach
+    void backUp() {
+        broker.submit(new MetadataCommand.CreateTopic(
+                INPUT.topic(), "input", 2, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+        new Backups(
+                        new BackupContext(
+                                RestoreRig.SELF,
+                                broker::image,
+                                RestoreRig.bucket(broker).store(),
+                                broker.loop(),
+                                Runnable::run),
+                        () -> CompletableFuture.completedFuture(List.of(shard())),
+                        partitions ->
+                                CompletableFuture.completedFuture(Map.of(ORDERS, doneCount, INPUT, 9L, ADDED, 9L)))
+                .start(1_000);
+        broker.pass(3_000);
+    }
+
+    private Backups.ShardOffsets shard() {
+        List<SavedOffset> offsets =
+                doneCount == 0 ? List.of() : List.of(new SavedOffset("stage", INPUT, doneCount, ""));
+        return new Backups.ShardOffsets(kind, 0, coordinatorEpoch, offsets, Map.of("stage", outputs));
+    }
+
+    /** Only the first results are uploaded at once. */
+    private void work(int count) {
+        broker.write(count);
+        doneCount += count;
+        broker.pass(3_000);
+    }
+
+    private OffsetPlan plan(long outputEnd) {
+        ClusterBackup backup =
+                ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+        RestorePlan topics = new RestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS);
+        SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
+        extents.put(INPUT, new RemoteExtent(false, 0, 1_000, 1, 1, 1, List.of()));
+        extents.put(ORDERS, new RemoteExtent(false, 0, outputEnd, 1, 1, 1, List.of()));
+        return new OffsetPlan(backup, topics.topics(), extents);
+    }
+
+    private long restoredOffset(long outputEnd) {
+        return plan(outputEnd).groups().get("stage").getFirst().offset();
+    }
+
+    @Test
+    void itContinuesAtTheNewestOffsetWhoseOutputIsRestored() {
+        work(2);
+        work(2);
+        work(2);
+
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(2);
+        assertThat(List.of(restoredOffset(2), restoredOffset(5), restoredOffset(6)))
+                .containsExactly(2L, 4L, 6L);
+        assertThat(plan(2).notes()).singleElement().asString().contains("group stage goes back by 4 offsets", "orders");
+        assertThat(plan(2).atRisk()).isEmpty();
+        assertThat(plan(6).notes()).isEmpty();
+    }
+
+    @Test
+    void aNewStageWhoseOutputIsAllLostBeginsAgain() {
+        broker.alter("remote.log.copy.disable=true");
+        work(3);
+
+        assertThat(restoredOffset(0)).isZero();
+    }
+
+    @Test
+    void theNextCoordinatorKeepsTheCheckpoints() {
+        work(2);
+        work(2);
+        coordinatorEpoch++;
+        work(1);
+        work(1);
+
+        assertThat(restoredOffset(2)).isEqualTo(2);
+    }
+
+    @Test
+    void theCheckpointsStayFewWhileNothingIsUploaded() {
+        work(2);
+        broker.alter("remote.log.copy.disable=true");
+        for (int i = 0; i < 100; i++) {
+            work(1);
+        }
+
+        ClusterBackup backup =
+                ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+        assertThat(backup.groups().stages().getFirst().checkpoints()).hasSizeBetween(10, 33);
+        assertThat(restoredOffset(2)).isEqualTo(2);
+        assertThat(restoredOffset(100)).isBetween(95L, 100L);
+    }
+
+    @Test
+    void ifUploadedOutputIsLostTooItIsNamed() {
+        work(2);
+        work(2);
+
+        assertThat(plan(1).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
+    }
+
+    @Test
+    void aGroupWhoseOutputIsNotKnownKeepsItsOffsetAndIsNamed() {
+        outputs = Set.of();
+        work(2);
+        work(2);
+
+        assertThat(restoredOffset(2)).isEqualTo(4);
+        assertThat(plan(2).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
+    }
+
+    @Test
+    void anOutputWithoutRemoteStorageIsNamed() {
+        outputs = Set.of(INPUT.topic());
+        work(2);
+
+        assertThat(plan(2).atRisk().getFirst().getReason()).contains("input, which does not use remote storage");
+    }
+
+    @Test
+    void aQueueGoesBackToItsUploadedDeadLettersAndReadsAddedPartitionsWhole() {
+        kind = BackupKeys.QUEUES;
+        work(2);
+        work(2);
+
+        assertThat(plan(2).queues().get("stage"))
+                .containsExactly(new SavedOffset("stage", INPUT, 2, ""), new SavedOffset("stage", ADDED, 0, ""));
+    }
+
+    @Test
+    void theRestoreOfItsOutputTellsWhereToRewindIt() {
+        work(2);
+        work(2);
+        broker.deleteTopic();
+        doneCount++;
+        broker.pass(3_000);
+
+        RestoreTopicResponse report = RestoreRig.outcome(
+                broker, new TopicRestore(RestoreRig.context(broker)).restore("orders", Optional.empty(), ""));
+
+        assertThat(report.getGroupsAtRisk(0).getRewindToList())
+                .containsExactly(
+                        RewindOffset.newBuilder().setTopic("input").setOffset(2).build());
+    }
+}
