@@ -55,6 +55,25 @@ final class BrokerReplies {
         topic delete made
         """;
 
+    /** For the data of a release with remote storage, transactions and queues. */
+    private static final String COMMANDS_WITH_BUCKET = """
+        topic describe ledger
+        partition explain ledger:0
+        storage status --partitions
+        storage check
+        storage verify
+        transaction list
+        transaction describe books
+        queue create more --topic jobs
+        queue alter more --attempts 7
+        queue list
+        queue describe work
+        queue reset more --to-latest
+        queue redrive more
+        queue delete more
+        mirror list
+        """;
+
     /** These metrics come with the first collection of garbage, whenever that is. */
     private static final String OF_COLLECTIONS = "jvm_gc_pause";
 
@@ -64,12 +83,14 @@ final class BrokerReplies {
     private BrokerReplies() {}
 
     /** The fields of the reply to each command. */
-    static Map<String, Map<String, String>> commands(String bootstrap, Path logDirectory) {
+    static Map<String, Map<String, String>> commands(Release release, String bootstrap, Path logDirectory) {
         Map<String, Map<String, String>> replies = new LinkedHashMap<>();
-        COMMANDS.lines().forEach(command -> {
-            String line = command.replace("{log}", logDirectory.toString());
-            replies.put(command, JsonShape.of(reply(bootstrap, line)));
-        });
+        (release.hasBucket() ? COMMANDS + COMMANDS_WITH_BUCKET : COMMANDS)
+                .lines()
+                .forEach(command -> {
+                    String line = command.replace("{log}", logDirectory.toString());
+                    replies.put(command, JsonShape.of(reply(bootstrap, line)));
+                });
         return replies;
     }
 

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  *   <li>{@code metadata-version.txt}: the last metadata version that it knows
  *   <li>from 0.2.0 on, {@code ReleasedKafka.java}: the same as {@code Released.java} for Kafka's clients, with groups of both
  *       protocols, a user, ACLs and a quota; and {@code metadata.backup}, which {@code metadata save} made of the data
+ *   <li>from 0.3.0 on, {@code ReleasedMore.java}: the same for transactions, a queue with dead letters and a tiered topic,
+ *       whose objects and backups are in {@code data/bucket}
  * </ul>
  */
 public record Release(Path directory) {
@@ -53,6 +55,11 @@ public record Release(Path directory) {
     /** Whether it had Kafka's protocol, security and backups, which came together. */
     boolean speaksKafka() {
         return Files.exists(file("ReleasedKafka.java"));
+    }
+
+    /** Whether it had remote storage, transactions and queues, which came together. */
+    boolean hasBucket() {
+        return Files.exists(file("ReleasedMore.java"));
     }
 
     /** The class path of this version: its own jars, with today's versions of the libraries. */

@@ -3,7 +3,11 @@ package io.lograft.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.cli.Main;
+import io.lograft.client.Lograft;
+import io.lograft.client.queue.Delivery;
+import io.lograft.client.queue.QueueConsumer;
 import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.it.hosts.Commands;
 import io.lograft.metadata.command.MetadataVersion;
@@ -14,6 +18,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,7 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +53,8 @@ class ReleasedVersionTest {
             "log.retention.ms=-1",
             "log.roll.ms=3000000000000",
             "offsets.retention.minutes=2000000000",
-            "producer.id.expiration.ms=3000000000000");
+            "producer.id.expiration.ms=3000000000000",
+            "transactional.id.expiration.ms=-1");
 
     private static final Pattern OPTION = Pattern.compile("(?<=[\\s\\[,])--?[a-zA-Z][\\w-]*");
 
@@ -71,13 +78,16 @@ class ReleasedVersionTest {
                     .contains("checks passed");
             assertThat(program(release, sdk, "Released", "use", broker.address(1)))
                     .contains("checks passed");
+            if (release.hasBucket()) {
+                checkTransactionsAndQueue(release, sdk);
+            }
         }
         if (release.speaksKafka()) {
             checkWithKafkasClients(release);
         }
 
         Map<String, Map<String, String>> replies =
-                BrokerReplies.commands(broker.address(1), ClusterProcesses.logDirectory(directory, 1));
+                BrokerReplies.commands(release, broker.address(1), ClusterProcesses.logDirectory(directory, 1));
         Set<String> metrics = BrokerReplies.metrics("127.0.0.1:" + (broker.grpcPort(1) + 2));
         if (Boolean.getBoolean("lograft.rewrite")) {
             Files.write(release.file("replies.txt"), lines(replies));
@@ -87,6 +97,9 @@ class ReleasedVersionTest {
                 .as("JSON fields that are gone")
                 .isEmpty();
         assertThat(metrics).as("metrics and their labels").containsAll(release.lines("metrics.txt"));
+        if (release.hasBucket()) {
+            redriveDeadLetters();
+        }
     }
 
     static List<Release> releasesWithBackups() throws IOException {
@@ -110,6 +123,37 @@ class ReleasedVersionTest {
         assertThat(program(release, release.classPath(), "Released", "check", broker.address(1)))
                 .contains("checks passed");
         checkWithKafkasClients(release);
+        if (release.hasBucket()) {
+            checkTransactionsAndQueue(release, release.classPath());
+            redriveDeadLetters();
+        }
+    }
+
+    static List<Release> releasesWithBuckets() throws IOException {
+        return releases().stream().filter(Release::hasBucket).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithBuckets")
+    void aNewClusterIsRestoredFromTheBucket(Release release) throws Exception {
+        broker.startSome(List.of(), directory, unpack(release));
+        Files.move(broker.metadataDirectory(1), directory.resolve("lost-metadata"));
+        Files.move(broker.logDirectory(1), directory.resolve("lost-log"));
+        broker.restart(List.of(1));
+        Operator operator = new Operator(broker, security().toString());
+
+        operator.runs("cluster restore --execute --from", bucketUrl());
+
+        assertThat(operator.runs("consume ledger --from-beginning --until-end").lines())
+                .extracting(value -> Integer.parseInt(value.substring(0, value.indexOf(' '))))
+                .as("the committed records")
+                .isEqualTo(
+                        IntStream.range(0, 60).filter(i -> i % 3 != 2).boxed().toList());
+        assertThat(operator.runs("topic list")).contains("codec-zstd", "table", "by-kafka", "jobs-dead");
+        assertThat(operator.runs("group list")).contains("by-classic", "by-consumer");
+        assertThat(operator.runs("queue describe work")).contains("jobs-dead");
+        assertThat(operator.runs("security rules")).contains("alice", "shop-prices");
+        operator.runs("storage verify");
     }
 
     @ParameterizedTest
@@ -141,7 +185,38 @@ class ReleasedVersionTest {
                             security().toString());
             settings.addAll(List.of("security.dir=" + security(), "security.mode=optional"));
         }
+        if (release.hasBucket()) {
+            settings.add("remote.storage.url=" + bucketUrl());
+        }
         return settings.toArray(String[]::new);
+    }
+
+    private String bucketUrl() {
+        return "file://" + ClusterProcesses.home(directory, 1).resolve("bucket");
+    }
+
+    private void checkTransactionsAndQueue(Release release, String sdk) {
+        assertThat(program(release, sdk, "ReleasedMore", "check", broker.address(1)))
+                .contains("all is there");
+    }
+
+    /** Of the queue's 30 records, every third was acknowledged. The others are dead or unfinished. */
+    private void redriveDeadLetters() {
+        new Operator(broker, security().toString()).runs("queue redrive work");
+        List<Integer> delivered = new ArrayList<>();
+        try (Lograft cluster = Lograft.connect(broker.address(1));
+                QueueConsumer worker = cluster.queue("work").subscribe("jobs")) {
+            Eventually.holds(Operator.WAIT, () -> "20 records are delivered: " + delivered, () -> {
+                for (Delivery delivery : worker.receive(Duration.ofSeconds(1))) {
+                    delivered.add(Integer.parseInt(delivery.record().valueText()));
+                    delivery.ack().join();
+                }
+                return delivered.size() >= 20;
+            });
+        }
+        assertThat(delivered)
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, 30).filter(i -> i % 3 != 0).boxed().toList());
     }
 
     private Path security() {

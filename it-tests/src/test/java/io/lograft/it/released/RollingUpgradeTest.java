@@ -6,6 +6,9 @@ import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.TopicListing;
+import io.lograft.client.TransactionalProducer;
+import io.lograft.client.queue.Delivery;
+import io.lograft.client.queue.QueueConsumer;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
@@ -19,8 +22,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -33,7 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Three brokers of a released version become three of this one, one after the other and under load. Old and new ones
  * replicate to each other and vote together meanwhile, and the metadata change in each mixture. All go back
- * and forth once more before the metadata version is raised.
+ * and forth once more before the metadata version is raised. If the release had them, each mixture also uploads, commits
+ * a transaction and writes a dead letter.
  */
 @Tag("upgrade")
 class RollingUpgradeTest {
@@ -60,11 +67,14 @@ class RollingUpgradeTest {
         if (release.speaksKafka()) {
             brokers.withKafka();
         }
-        brokers.start(directory, "offsets.topic.num.partitions=2");
+        brokers.start(directory, settings(release));
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             Admin admin = cluster.admin();
             awaitMetadataVersion(admin, release.metadataVersion());
             ReplicatedTopics.create(admin, NewTopic.of(TOPIC).withPartitions(3).withReplication(3));
+            if (release.hasBucket()) {
+                createQueueOnTieredTopic(admin);
+            }
             try (RecordLoad load = RecordLoad.start(cluster, TOPIC, LoadShape.DEFAULT.of(0, RATE));
                     NamedLoad named = NamedLoad.start(cluster, 1);
                     KafkaLoad kafka =
@@ -79,6 +89,9 @@ class RollingUpgradeTest {
                     brokers.restart(List.of(id));
                     ReplicatedTopics.create(
                             admin, NewTopic.of("with-" + id).withPartitions(2).withReplication(3));
+                    if (release.hasBucket()) {
+                        commitAndReject(cluster, "job-" + id);
+                    }
                     if (id == brokers.ids().getFirst()) {
                         if (!release.speaksKafka()) {
                             refusesAnImport();
@@ -109,7 +122,60 @@ class RollingUpgradeTest {
                     .extracting(TopicListing::name)
                     .contains("without-1", "with-1", "without-2", "with-2", "without-3", "with-3")
                     .doesNotContain("imported");
+            if (release.hasBucket()) {
+                operator.runs("queue redrive work");
+                assertThat(work(cluster, 3, Delivery::ack)).containsExactlyInAnyOrder("job-1", "job-2", "job-3");
+                operator.sees("storage verify", "intact objects? with [1-9]");
+            }
         }
+    }
+
+    private String[] settings(Release release) throws IOException {
+        List<String> settings = new ArrayList<>(List.of("offsets.topic.num.partitions=2"));
+        if (release.hasBucket()) {
+            settings.addAll(List.of(
+                    "remote.storage.url=file://" + Files.createDirectory(directory.resolve("bucket")),
+                    "remote.storage.backup.interval.ms=2000",
+                    "transaction.state.log.num.partitions=2",
+                    "share.coordinator.state.topic.num.partitions=2"));
+        }
+        return settings.toArray(String[]::new);
+    }
+
+    private void createQueueOnTieredTopic(Admin admin) {
+        ReplicatedTopics.create(
+                admin,
+                NewTopic.of("jobs")
+                        .withPartitions(3)
+                        .withReplication(3)
+                        .withConfig("remote.storage.enable", "true")
+                        .withConfig("remote.upload.interval.ms", "1000"));
+        operator.runs("queue create work --topic jobs");
+    }
+
+    private static void commitAndReject(Lograft cluster, String job) {
+        try (TransactionalProducer producer = cluster.transactionalProducer("jobs")) {
+            producer.begin();
+            producer.send(io.lograft.client.ProducerRecord.of("jobs", job, job));
+            producer.commit();
+        }
+        assertThat(work(cluster, 1, delivery -> delivery.reject("for the test")))
+                .containsExactly(job);
+    }
+
+    /** Settles at least so many records, and returns their values. */
+    private static List<String> work(Lograft cluster, int count, Function<Delivery, CompletableFuture<?>> settle) {
+        List<String> values = new ArrayList<>();
+        try (QueueConsumer worker = cluster.queue("work").subscribe("jobs")) {
+            Eventually.holds(WAIT, () -> count + " records are delivered: " + values, () -> {
+                for (Delivery delivery : worker.receive(Duration.ofSeconds(1))) {
+                    values.add(delivery.record().valueText());
+                    settle.apply(delivery).join();
+                }
+                return values.size() >= count;
+            });
+        }
+        return values;
     }
 
     private static void awaitMetadataVersion(Admin admin, int version) {
