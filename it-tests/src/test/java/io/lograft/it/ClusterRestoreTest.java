@@ -116,9 +116,13 @@ class ClusterRestoreTest {
         assertThat(operator.tries("topic restore absent").err()).contains("UNKNOWN_TOPIC");
         operator.runs("topic create orders -p 1 -r 1");
         assertThat(operator.tries("topic restore orders").err()).contains("TOPIC_ALREADY_EXISTS");
+        assertThat(operator.runs("topic restore orders --as before")).contains("restored topic orders as before");
+        assertThat(read(operator, "before")).hasSize(190);
+        operator.sees("group describe billing", "before +1 +40 ");
+        operator.runs("topic delete before");
         operator.runs("topic delete orders");
 
-        assertThat(operator.runs("topic restore orders")).containsPattern("orders +2 +0 +3 ");
+        assertThat(operator.runs("topic restore before --as orders")).containsPattern("orders +2 +0 +3 ");
         operator.runs("topic restore prices");
     }
 

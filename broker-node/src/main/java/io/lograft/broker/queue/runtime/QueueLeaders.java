@@ -139,7 +139,8 @@ public final class QueueLeaders implements QueueCoordination {
 
     /** For backups: where the queues start, for each shard of the store that is active here. */
     public CompletableFuture<List<CoordinatorRuntime.Snapshot<QueueStateShard.Start>>> snapshots() {
-        return store.snapshots(QueueStateShard::starts);
+        return store.snapshots(
+                shard -> shard.starts(name -> context.image().get().topic(name).map(TopicImage::id)));
     }
 
     /** The gRPC service that other brokers call. */

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 
 /**
  * The fenced store of one partition of {@code __share_group_state}. Each load or reset gives the state a new fence, and
@@ -107,7 +108,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     }
 
     /** Of each partition that a queue has started on, or has redriven letters from. */
-    public List<Start> starts() {
+    public List<Start> starts(Function<String, Optional<TopicId>> topicByName) {
         List<Start> starts = new ArrayList<>();
         stored.heads().forEach((key, head) -> {
             if (!head.getState().isEmpty()) {
@@ -121,6 +122,29 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                         LetterPositions.partition(position),
                         position.getOffset(),
                         OptionalInt.of(position.getLeaderEpoch()))));
+        starts.addAll(inRecreatedTopics(topicByName));
+        return starts;
+    }
+
+    /** A queue reads a recreated topic whole, even if no worker has started on it yet. One partition tells a restore so. */
+    private List<Start> inRecreatedTopics(Function<String, Optional<TopicId>> topicByName) {
+        List<Start> starts = new ArrayList<>();
+        for (String queue : stored.queuesWithTopics()) {
+            stored.topics(queue)
+                    .forEach((name, firstSeen) -> topicByName.apply(name).ifPresent(present -> {
+                        ByteString id = ByteString.copyFrom(present.toBytes());
+                        QueueLogKey first = QueueLogKey.newBuilder()
+                                .setQueue(queue)
+                                .setTopicId(id)
+                                .build();
+                        if (!id.equals(firstSeen.getTopicId())
+                                && stored.head(first)
+                                        .filter(head -> !head.getState().isEmpty())
+                                        .isEmpty()) {
+                            starts.add(new Start(queue, new PartitionId(present, 0), 0));
+                        }
+                    }));
+        }
         return starts;
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -82,6 +83,10 @@ final class StoredQueues {
                         .filter(head -> head.getIncarnation() == key.getIncarnation())
                         .isEmpty())
                 .toList();
+    }
+
+    Set<String> queuesWithTopics() {
+        return Collections.unmodifiableSet(topics.keySet());
     }
 
     SortedMap<String, QueueTopicValue> topics(String queue) {

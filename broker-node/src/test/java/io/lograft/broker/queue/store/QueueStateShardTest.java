@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.coordinator.ShardRecord;
 import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueLoad;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class QueueStateShardTest {
@@ -125,6 +128,19 @@ final class QueueStateShardTest {
         Map<ByteString, Boolean> isLive = new HashMap<>();
         log.forEach(record -> isLive.put(record.key(), record.value().isPresent()));
         return isLive.values().stream().filter(live -> live).count();
+    }
+
+    @Test
+    void aBackupStartsARecreatedTopicAtItsBeginning() {
+        TopicId former = new TopicId(1, 1);
+        TopicId recreated = new TopicId(2, 2);
+        AskAboutQueueRequest.Builder enrol = AskAboutQueueRequest.newBuilder().setQueue("jobs");
+        enrol.getEnrolBuilder().setName("orders").getTopicBuilder().setTopicId(ByteString.copyFrom(former.toBytes()));
+        shard.handle(1, enrol.build(), turn);
+
+        assertThat(shard.starts(name -> Optional.of(former))).isEmpty();
+        assertThat(shard.starts(name -> Optional.of(recreated)))
+                .containsExactly(new QueueStateShard.Start("jobs", new PartitionId(recreated, 0), 0));
     }
 
     @Test
