@@ -2,10 +2,11 @@
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, credentials, Metadata, type MethodDefinition } from "@grpc/grpc-js";
+import { Client, type ClientDuplexStream, credentials, Metadata, type MethodDefinition } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import { type LograftError, ofCall } from "./errors";
 import type { LogServiceDefinition } from "./generated/lograft/v1/LogService";
+import { RelayedCall } from "./relay";
 import { authorization, type Security, tlsOf } from "./security";
 import { QueuedStream } from "./stream";
 
@@ -40,8 +41,8 @@ export class Link {
 
   constructor(
     readonly address: string,
-    security: Security | undefined,
-    clientId: string,
+    private readonly security: Security | undefined,
+    private readonly clientId: string,
   ) {
     const login = security && authorization(security);
     if (login) this.#metadata.set("authorization", login);
@@ -60,14 +61,30 @@ export class Link {
   }
 
   stream<Request, Response>(method: Method<Request, Response>, timeoutMs = Infinity): QueuedStream<Request, Response> {
+    return new QueuedStream(this.duplex(method, timeoutMs), this.address);
+  }
+
+  /** A stream that the broker ends if this process freezes or its machine is lost, but not if the main thread is busy. */
+  streamWithHeartbeats<Request, Response>(method: Method<Request, Response>): QueuedStream<Request, Response> {
+    const { address, security, clientId } = this;
+    const call = new RelayedCall({ address, security, clientId, path: method.path }, method);
+    this.#streams.push(call);
+    return new QueuedStream(call, address);
+  }
+
+  /** Lets the broker end the later calls if this link sends nothing for 30 seconds. */
+  promiseHeartbeats(): void {
+    this.#metadata.set("lograft-heartbeats", "true");
+  }
+
+  duplex<Request, Response>(method: Method<Request, Response>, timeoutMs = Infinity): ClientDuplexStream<Request, Response> {
     const { path, requestSerialize, responseDeserialize } = method;
     const options = { deadline: Date.now() + timeoutMs };
     const call = this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#metadata, options);
-    const stream = new QueuedStream(call, this.address);
-    this.#streams.push(stream);
+    this.#streams.push(call);
     // gRPC would wait for minutes at a machine that drops packets.
-    this.#client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (late) => late && stream.cancel());
-    return stream;
+    this.#client.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, (late) => late && call.cancel());
+    return call;
   }
 
   close(): void {

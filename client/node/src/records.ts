@@ -17,7 +17,7 @@ export interface Message {
   partition?: number;
   /** By default the time at which the broker receives the record. */
   timestampMs?: number;
-  /** Queues deliver the record no earlier than this. */
+  /** Queues deliver the record no earlier than this, in milliseconds since 1970. */
   deliverAtMs?: number;
 }
 
@@ -49,6 +49,9 @@ export function toWire({ topic, value, key, headers = [], partition, timestampMs
   if (value === undefined) throw new TypeError("a message needs a value; null writes a tombstone");
   if (![partition ?? 0, timestampMs ?? 0, deliverAtMs ?? 0].every(Number.isSafeInteger) || Math.abs(partition ?? 0) >= 2 ** 31) {
     throw new TypeError("partition, timestampMs and deliverAtMs are whole numbers");
+  }
+  if (deliverAtMs && deliverAtMs > 0 && deliverAtMs < Date.UTC(1973, 0)) {
+    throw new RangeError(`deliverAtMs ${deliverAtMs} is before 1973; give milliseconds since 1970, not seconds or a delay`);
   }
   const pairs: Array<readonly [string, Data]> = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
   return {

@@ -1,15 +1,23 @@
-import { type ClientDuplexStream, type StatusObject, status } from "@grpc/grpc-js";
+import type { EventEmitter } from "node:events";
+import { type StatusObject, status } from "@grpc/grpc-js";
 import { type LograftError, ofCall } from "./errors";
+
+/** What a stream needs of a call of gRPC. */
+interface Call<Request> extends Pick<EventEmitter, "on"> {
+  readonly writableEnded: boolean;
+  write(request: Request): unknown;
+  end(): unknown;
+}
 
 /** A stream whose responses wait in a queue. The queue is not limited, so the protocol must be: by credit, for example. */
 export class QueuedStream<Request, Response> {
-  readonly #call: ClientDuplexStream<Request, Response>;
+  readonly #call: Call<Request>;
   readonly #responses: Response[] = [];
   #error?: LograftError;
   #isOver = false;
   #wake = () => {};
 
-  constructor(call: ClientDuplexStream<Request, Response>, address: string) {
+  constructor(call: Call<Request>, address: string) {
     this.#call = call;
     call.on("data", (response: Response) => {
       this.#responses.push(response);
@@ -61,9 +69,5 @@ export class QueuedStream<Request, Response> {
   /** Closes the sending side. The broker then answers what is open, and ends the stream. */
   finish(): void {
     this.#call.end();
-  }
-
-  cancel(): void {
-    this.#call.cancel();
   }
 }

@@ -1,3 +1,4 @@
+import { inspect, types } from "node:util";
 import { type Connection, logService, Retries } from "./connection";
 import { known, LograftError, ofFailure } from "./errors";
 import type { WorkDelivery__Output } from "./generated/lograft/v1/WorkDelivery";
@@ -9,6 +10,7 @@ import type { QueuedStream } from "./stream";
 const WAIT_MS = 1_000;
 const CLOSE_TIMEOUT_MS = 10_000;
 const REASON_LENGTH = 200;
+const NO_GENERATOR = "the handler is a generator, whose body would not run; use a function or an async function";
 
 type Stream = QueuedStream<WorkRequest, WorkResponse__Output>;
 
@@ -37,11 +39,12 @@ export class Reject extends Error {}
 /** A worker of a queue, through the failures of brokers. */
 export class Worker {
   readonly #connection: Connection;
-  readonly #start: WorkRequest["start"];
+  readonly #start: NonNullable<WorkRequest["start"]>;
   readonly #retries: Retries;
   readonly #onEnd: () => void;
   #stream?: Stream;
   #isStopped = false;
+  #fault?: TypeError;
 
   /** @internal */
   constructor(connection: Connection, queue: string, topics: string[], onEnd: () => void) {
@@ -53,12 +56,18 @@ export class Worker {
 
   /**
    * Runs the handler for each record, for up to `concurrency` at once, until {@link stop} is called. A return acknowledges
-   * the record, and an error retries it. See also {@link Retry} and {@link Reject}.
+   * the record, and an error retries it. See also {@link Retry} and {@link Reject}. A generator is refused.
+   *
+   * With `renew: false`, the record of a handler that runs longer than the queue's lease is delivered again.
    */
-  async process(handler: Handler, { concurrency = 1 }: { concurrency?: number } = {}): Promise<void> {
+  async process(handler: Handler, { concurrency = 1, renew = true }: { concurrency?: number; renew?: boolean } = {}): Promise<void> {
     if (!Number.isInteger(concurrency) || concurrency < 1) throw new RangeError(`concurrency ${concurrency} is below 1`);
+    if (typeof handler !== "function") throw new TypeError("the handler is no function");
+    if (types.isGeneratorFunction(handler)) throw new TypeError(NO_GENERATOR);
+    this.#start.renewManually = !renew;
     try {
       while (!this.#isStopped) await this.#connect(handler, concurrency);
+      if (this.#fault) throw this.#fault;
     } finally {
       this.#onEnd();
     }
@@ -74,7 +83,7 @@ export class Worker {
     const link = this.#connection.open();
     const running = new Set<Promise<void>>();
     try {
-      this.#stream = link.stream(logService.Work);
+      this.#stream = link.streamWithHeartbeats(logService.Work);
       this.#stream.send({ start: this.#start, credit: concurrency });
       await this.#serve(this.#stream, handler, running);
     } catch (error) {
@@ -125,17 +134,28 @@ export class Worker {
   async #outcome(handler: Handler, delivery: WorkDelivery__Output): Promise<Settle> {
     const record = fromWire(delivery.record as NonNullable<typeof delivery.record>);
     try {
-      await handler({ record, attempt: delivery.attempt });
-      return { action: "WORK_ACTION_ACK" };
+      if (!types.isGeneratorObject(await handler({ record, attempt: delivery.attempt }))) return { action: "WORK_ACTION_ACK" };
+      this.#fault = new TypeError(NO_GENERATOR);
+      this.stop();
+      return { action: "WORK_ACTION_UNTRIED" };
     } catch (error) {
       if (error instanceof Reject) return { action: "WORK_ACTION_REJECT", reason: reasonOf(error.message) };
       if (error instanceof Retry) {
-        const pauseMs = error.afterMs === undefined ? undefined : Math.max(0, Math.round(error.afterMs));
-        return { action: "WORK_ACTION_RETRY", reason: reasonOf(error.message), pauseMs };
+        return { action: "WORK_ACTION_RETRY", reason: reasonOf(error.message), pauseMs: this.#pauseMs(error.afterMs) };
       }
       this.#connection.warn(`the handler failed on ${record.topic}-${record.partition}@${record.offset}: ${String(error)}`);
       return { action: "WORK_ACTION_RETRY", reason: reasonOf(String(error)) };
     }
+  }
+
+  /** Undefined stands for the queue's own pause. */
+  #pauseMs(after: unknown): number | undefined {
+    const ms = typeof after === "string" && after.trim() !== "" ? Number(after) : after;
+    if (typeof ms === "number" && Number.isFinite(ms)) return Math.min(Math.max(0, Math.round(ms)), Number.MAX_SAFE_INTEGER);
+    if (after !== undefined) {
+      this.#connection.warn(`the pause ${inspect(after)} is no number of milliseconds, so the record is retried after the queue's own pause`);
+    }
+    return undefined;
   }
 }
 

@@ -18,7 +18,8 @@ exports.scriptedConnection = (...scripts) => {
       setImmediate(script, request, broker);
     };
     call.end = () => setImmediate(() => call.emit("end") && call.emit("status", { code: status.OK }));
-    return { requests, address: "broker:7400", stream: () => new QueuedStream(call, "broker:7400"), close() {} };
+    const stream = () => new QueuedStream(call, "broker:7400");
+    return { requests, address: "broker:7400", stream, streamWithHeartbeats: stream, close() {} };
   });
   const unopened = [...links];
   const avoided = [];

@@ -8,10 +8,11 @@
 
 from ._cluster import Cluster, connect
 from ._errors import LograftError
+from ._handling import Delivery, Reject, Retry
 from ._records import Message, Published, Record
 from ._security import Security
 from ._subscription import Subscription
-from ._worker import Delivery, Reject, Retry, Worker
+from ._worker import Worker
 
 __all__ = [
     "Cluster",

@@ -79,7 +79,10 @@ def _find_broker(connection: Connection, timeout: float) -> None:
 
 
 class Cluster:
-    """A client of one cluster, made by :func:`connect`. Safe for use by several threads. Create it after a fork."""
+    """A client of one cluster, made by :func:`connect`. Safe for use by several threads.
+
+    After a fork it raises RuntimeError in the child, which must connect by itself.
+    """
 
     def __init__(self, connection: Connection, publish_timeout: float) -> None:
         self._connection = connection
@@ -103,16 +106,18 @@ class Cluster:
         headers: Headers = (),
         partition: int | None = None,
         timestamp_ms: int | None = None,
-        deliver_at_ms: int | None = None,
+        deliver_at_ms: float | None = None,
     ) -> "Future[Published]":
         """Queues a record. Records keep their order in each partition, and retries write none twice.
 
         Blocks while 10,000 records or 32 MiB are waiting. See :class:`Message` for the arguments.
         """
+        self._connection.check_process()
         return self._publisher.publish(Message(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms))
 
     def flush(self) -> None:
         """Waits for the queued records. Raises the first failure of a record since the last flush."""
+        self._connection.check_process()
         self._publisher.flush()
 
     def subscribe(
@@ -136,6 +141,7 @@ class Cluster:
         :param buffer_bytes: how much the broker may send ahead.
         :param release_timeout: how many seconds a rebalance waits for the record that you are handling; up to 60.
         """
+        self._connection.check_process()
         if start not in _RESETS:
             raise ValueError(f"start is earliest, latest or error, not {start!r}")
         subscription = Subscription(
@@ -158,6 +164,7 @@ class Cluster:
 
     def queue(self, name: str, *topics: str) -> Worker:
         """Returns a worker of a queue. Without topics it reads those that the queue has. A missing queue is created."""
+        self._connection.check_process()
         worker = Worker(self._connection, log.WorkRequest.Start(queue=name, topics=topics))
         with self._lock:
             self._workers.add(worker)
@@ -181,6 +188,8 @@ class Cluster:
 
     def close(self) -> None:
         """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does."""
+        if self._connection.is_inherited:
+            return  # The queued records are the parent's.
         with self._lock:
             subscriptions = list(self._subscriptions)
             for worker in self._workers:

@@ -2,6 +2,7 @@
 
 import importlib.metadata
 import logging
+import os
 import random
 import threading
 from collections.abc import Callable, Iterator, Sequence
@@ -50,6 +51,10 @@ class Link:
             self._channel = grpc.secure_channel(address, tls, _OPTIONS)
             self._metadata += authorization(security)
 
+    def promise_heartbeats(self) -> None:
+        """Lets the broker end the later streams if this process sends nothing for 30 seconds."""
+        self._metadata.append(("lograft-heartbeats", "true"))
+
     def call(self, method: str, request: Message, response: type[Response], timeout: float) -> Response:
         """Makes a call such as "LogService/Transact"."""
         unary = self._channel.unary_unary(f"/lograft.v1.{method}", _serialize, response.FromString)
@@ -87,9 +92,23 @@ class Connection:
         self._client_id = client_id
         self._lock = threading.Lock()
         self._index = 0
+        self._pid = os.getpid()
+
+    @property
+    def is_inherited(self) -> bool:
+        """True in a child of the process that connected. It has none of the threads of this package and of gRPC."""
+        return os.getpid() != self._pid
+
+    def check_process(self) -> None:
+        if self.is_inherited:
+            raise RuntimeError(
+                f"the cluster was connected in process {self._pid}, and does not work after a fork;"
+                " call lograft.connect() in the child"
+            )
 
     def open(self) -> Link:
         """A new link, with the credentials as they are now. The caller closes it."""
+        self.check_process()
         return Link(self.addresses[self._index], self._security(), self._client_id)
 
     def avoid(self, link: Link) -> None:

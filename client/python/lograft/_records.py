@@ -1,5 +1,6 @@
 """What applications write and read."""
 
+import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
@@ -7,6 +8,8 @@ from .v1 import log_service_pb2 as log
 
 Data = bytes | bytearray | memoryview | str | None
 Headers = Mapping[str, Data] | Sequence[tuple[str, Data]]
+
+_YEAR_1973_MS = 94_694_400_000
 
 
 @dataclass(frozen=True)
@@ -21,8 +24,8 @@ class Message:
     """By default the key chooses the partition, as in Kafka's Java client."""
     timestamp_ms: int | None = None
     """By default the time at which the broker receives the record."""
-    deliver_at_ms: int | None = None
-    """Queues deliver the record no earlier than this."""
+    deliver_at_ms: float | None = None
+    """Queues deliver the record no earlier than this, in milliseconds since 1970."""
 
 
 @dataclass(frozen=True)
@@ -64,7 +67,7 @@ def to_wire(message: Message) -> log.NewRecord:
         value=_bytes(message.value),
         headers=[log.Header(key=name, value=_bytes(value)) for name, value in headers],
         timestamp_ms=message.timestamp_ms,
-        deliver_at_ms=message.deliver_at_ms,
+        deliver_at_ms=_deliver_at_ms(message.deliver_at_ms),
     )
 
 
@@ -78,6 +81,12 @@ def from_wire(record: log.LogRecord) -> Record:
         tuple((header.key, header.value if header.HasField("value") else None) for header in record.headers),
         record.timestamp_ms,
     )
+
+
+def _deliver_at_ms(time_ms: float | None) -> int | None:
+    if time_ms is not None and 0 < time_ms < _YEAR_1973_MS:
+        raise ValueError(f"deliver_at_ms {time_ms} is before 1973; give milliseconds since 1970, not seconds or a delay")
+    return None if time_ms is None else math.ceil(time_ms)
 
 
 def _bytes(data: Data) -> bytes | None:

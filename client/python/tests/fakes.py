@@ -11,6 +11,7 @@ class ScriptedLink:
     """Its script is a generator function, which takes the requests and yields the responses."""
 
     address = "broker:7400"
+    has_promised = False
 
     def __init__(self, script):
         self._script = script
@@ -23,6 +24,9 @@ class ScriptedLink:
                 yield self.requests[-1]
 
         return self._script(noted())
+
+    def promise_heartbeats(self):
+        self.has_promised = True
 
     def close(self):
         """A script ends with its requests."""

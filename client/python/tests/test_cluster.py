@@ -1,0 +1,30 @@
+import os
+import unittest
+from unittest import mock
+
+from lograft import Cluster, Message
+from lograft._connection import Connection
+from lograft._records import to_wire
+
+
+class ClusterTest(unittest.TestCase):
+    def test_a_child_process_gets_an_error_and_its_close_does_not_wait(self):
+        with Cluster(Connection(["localhost:1"], lambda: None, "test"), 1.0) as cluster:
+            worker = cluster.queue("billing")
+            calls = (
+                lambda: cluster.publish("events", "a"),
+                cluster.flush,
+                lambda: cluster.subscribe("events"),
+                lambda: cluster.queue("billing"),
+                lambda: cluster.transact("id", []),
+                lambda: worker.process(print),
+            )
+            with mock.patch("os.getpid", return_value=os.getpid() + 1):
+                for call in calls:
+                    self.assertRaisesRegex(RuntimeError, "after a fork", call)
+                cluster.close()
+            self.assertTrue(cluster._publisher._thread.is_alive())
+
+    def test_a_delivery_time_is_in_milliseconds(self):
+        self.assertEqual(to_wire(Message("t", "a", deliver_at_ms=1798594831593.1)).deliver_at_ms, 1798594831594)
+        self.assertRaisesRegex(ValueError, "not seconds", to_wire, Message("t", "a", deliver_at_ms=1798594831))
