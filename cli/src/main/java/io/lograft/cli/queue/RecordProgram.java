@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /** Runs a program for one record at a call, with the value on its standard input. Thread-safe. */
 final class RecordProgram {
@@ -23,7 +23,8 @@ final class RecordProgram {
     /** Linux refuses to start a program with a variable of 128 KiB. */
     private static final int KEY_BYTES_MAX = 32 << 10;
 
-    private static final int CHUNK_BYTES = 8 << 10;
+    private static final long PAUSE_MICROS_MIN = 100;
+    private static final long PAUSE_MICROS_MAX = 50_000;
     private static final int TAIL_CHARS = 1_000;
 
     /**
@@ -79,14 +80,12 @@ final class RecordProgram {
         running.add(process);
         try {
             Thread.ofPlatform().daemon().start(() -> feed(process, value));
-            CompletableFuture<String> errors = CompletableFuture.supplyAsync(
-                    () -> copy(process.getErrorStream(), err),
-                    task -> Thread.ofPlatform().daemon().start(task));
-            copy(process.getInputStream(), out);
-            return new Exit(process.waitFor(), errors.join().strip().lines().reduce("", (earlier, later) -> later));
+            String errors = copyUntilExit(process);
+            return new Exit(process.waitFor(), errors.strip().lines().reduce("", (earlier, later) -> later));
         } finally {
             running.remove(process);
-            process.destroyForcibly();
+            // The process's own method would also close its input, which waits while a child leaves that unread.
+            process.toHandle().destroyForcibly();
         }
     }
 
@@ -100,21 +99,39 @@ final class RecordProgram {
         }
     }
 
-    /** Returns the end of the text. */
-    private static String copy(InputStream from, PrintStream to) {
+    /**
+     * Returns the end of the standard error. It never blocks in a read, because what the program leaves in the background
+     * keeps the pipes open.
+     */
+    private String copyUntilExit(Process process) throws InterruptedException {
         String tail = "";
-        byte[] chunk = new byte[CHUNK_BYTES];
-        try (from) {
-            for (int count = from.read(chunk); count >= 0; count = from.read(chunk)) {
-                to.write(chunk, 0, count);
-                to.flush();
-                tail += new String(chunk, 0, count, StandardCharsets.UTF_8);
+        try (InputStream output = process.getInputStream();
+                InputStream errors = process.getErrorStream()) {
+            long pauseMicros = 0;
+            for (boolean hasExited = false; !hasExited; ) {
+                // What the program wrote before its exit is available after it.
+                hasExited = process.waitFor(pauseMicros, TimeUnit.MICROSECONDS);
+                byte[] written = copyAvailable(output, out);
+                byte[] complaint = copyAvailable(errors, err);
+                tail += new String(complaint, StandardCharsets.UTF_8);
                 tail = tail.substring(Math.max(0, tail.length() - TAIL_CHARS));
+                pauseMicros = written.length + complaint.length > 0
+                        ? 0
+                        : Math.clamp(2 * pauseMicros, PAUSE_MICROS_MIN, PAUSE_MICROS_MAX);
             }
             return tail;
         } catch (IOException killed) {
             return "its output ended early: " + killed.getMessage();
         }
+    }
+
+    private static byte[] copyAvailable(InputStream from, PrintStream to) throws IOException {
+        byte[] bytes = from.readNBytes(from.available());
+        if (bytes.length > 0) {
+            to.write(bytes, 0, bytes.length);
+            to.flush();
+        }
+        return bytes;
     }
 
     /** Ends the programs that still run, with their children. */

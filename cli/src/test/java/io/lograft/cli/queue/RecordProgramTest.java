@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+@Timeout(60)
 class RecordProgramTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -33,6 +35,19 @@ class RecordProgramTest {
     @Test
     void aProgramNeedNotReadItsInput() throws Exception {
         assertThat(run("true", new byte[1 << 20]).status()).isZero();
+    }
+
+    @Test
+    void aRunEndsWithItsProgramWhateverThatLeavesInTheBackground() throws Exception {
+        // The child keeps all three pipes. The program reads a little first, so that it does not exit at once.
+        RecordProgram.Exit exit =
+                run("exec 3<&0; sleep 100 <&3 & head -c 200000 > /dev/null; echo $!; echo late >&2", new byte[1 << 20]);
+
+        ProcessHandle child = ProcessHandle.of(
+                        Long.parseLong(out.toString(StandardCharsets.UTF_8).strip()))
+                .orElseThrow();
+        assertThat(child.destroyForcibly()).as("the child still ran").isTrue();
+        assertThat(exit).isEqualTo(new RecordProgram.Exit(0, "late"));
     }
 
     @Test
