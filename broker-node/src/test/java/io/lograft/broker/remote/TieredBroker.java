@@ -140,6 +140,10 @@ public final class TieredBroker implements Clock {
     private final RemoteReads reads;
     private final LeaderOffsets offsets;
     private final PartitionReader reader;
+
+    /** Also the size of a segment. */
+    private final int objectBytes;
+
     private ReplicaHost host;
     private ClusterImage image = ClusterImage.empty();
     private CleanupConfig cleanup =
@@ -153,6 +157,11 @@ public final class TieredBroker implements Clock {
 
     /** Segments and objects have about ten records, and a page lists three objects. */
     public TieredBroker(long uploadBytesPerSecond, String... settings) {
+        this(uploadBytesPerSecond, 1024, settings);
+    }
+
+    public TieredBroker(long uploadBytesPerSecond, int objectBytes, String... settings) {
+        this.objectBytes = objectBytes;
         StoreCalls calls = new ThreadedStoreCalls(
                 store,
                 call -> (isStalling ? (Executor) stalled::add : loop).execute(call),
@@ -161,7 +170,7 @@ public final class TieredBroker implements Clock {
                 new RemoteContext(
                         () -> SELF, () -> image, this::propose, registry, calls, loop, loop, new Random(1)::nextLong),
                 new RemoteLogs.Settings(
-                        new RemoteLimits(1024, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
+                        new RemoteLimits(objectBytes, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
                 id -> Interceptor.none());
         reads = new RemoteReads(calls, 4 << 20, loop);
         Leaderships leaderships =
@@ -381,7 +390,7 @@ public final class TieredBroker implements Clock {
             ReplicaSpec spec = new ReplicaSpec(
                     ORDERS,
                     new TopicPartition("orders", 0),
-                    LogConfig.DEFAULTS.withSegmentBytes(1024).withCleanup(cleanup),
+                    LogConfig.DEFAULTS.withSegmentBytes(objectBytes).withCleanup(cleanup),
                     ProduceRules.of(1 << 20),
                     new PartitionConfiguration(
                             SELF.id(),

@@ -13,6 +13,8 @@ import io.lograft.model.Isolation;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +31,10 @@ final class CachedLog implements QueueLog {
     private static final int SINGLE_READ_BYTES = 16 << 10;
 
     private static final int CACHED_BYTES_MAX = 8 << 20;
+
+    /** The scan, refills and deliveries read side by side. */
+    private static final int READ_ENDS_MAX = 8;
+
     private static final long AGAIN_AFTER_MS = 1_000;
     private static final long IDLE_MS = 2_000;
     private static final ReadBuffers BUFFERS = ReadBuffers.unpooled();
@@ -39,6 +45,10 @@ final class CachedLog implements QueueLog {
     private final EventLoop loop;
     private final Runnable wake;
     private final BatchCache cache;
+
+    /** Where the last reads have ended; the newest last. */
+    private final Deque<Long> readEnds = new ArrayDeque<>();
+
     private Isolation isolation = Isolation.UNCOMMITTED;
     private boolean isUsed;
     private long usedAtMs;
@@ -105,10 +115,13 @@ final class CachedLog implements QueueLog {
         if (isResting || (preparing != null && preparingOffset == offset)) {
             return;
         }
-        int bytes = cache.hasBatchEndingAt(offset - 1) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
+        int bytes = isSequential(offset) ? SEQUENTIAL_READ_BYTES : SINGLE_READ_BYTES;
         ReadStart start = new ReadStart(offset, leaderEpoch, -1, ReadStart.Style.REQUEST, isolation);
         ReadCursor cursor = context.local().reader().open(partition.id(), start, loop, this::prepared);
         List<ByteBuffer> slices = List.of();
+        if (bytes == SINGLE_READ_BYTES) {
+            cursor.expectOneBatch();
+        }
         if (cursor.look()) {
             ReadCursor.Batches batches = cursor.read(bytes, Integer.MAX_VALUE, BUFFERS.loan());
             slices = batches.slices();
@@ -124,6 +137,13 @@ final class CachedLog implements QueueLog {
         } else {
             end(cursor);
         }
+    }
+
+    /** A cached neighbour may be chance, and a wrong guess about remote storage costs a large download. */
+    private boolean isSequential(long offset) {
+        return offset < partition.log().logStartOffset()
+                ? readEnds.contains(offset)
+                : cache.hasBatchEndingAt(offset - 1);
     }
 
     private void prepared() {
@@ -160,6 +180,12 @@ final class CachedLog implements QueueLog {
                         batches.aborted().covers(batch.header()) ? QueueBatch.aborted(batch) : QueueBatch.of(batch));
                 from = batch.nextOffset();
             }
+        }
+        if (from > offset) {
+            readEnds.addLast(from);
+        }
+        if (readEnds.size() > READ_ENDS_MAX) {
+            readEnds.removeFirst();
         }
     }
 

@@ -48,7 +48,7 @@ final class ChunkCache {
 
     /** An offset of a partition. The leader epoch is part of it, as an unclean leader may use an offset again. */
     record Spot(PartitionId partition, int leaderEpoch, long offset) {
-        private static final Comparator<Spot> ORDER = Comparator.comparing(Spot::partition)
+        static final Comparator<Spot> ORDER = Comparator.comparing(Spot::partition)
                 .thenComparingInt(Spot::leaderEpoch)
                 .thenComparingLong(Spot::offset);
 
@@ -79,15 +79,17 @@ final class ChunkCache {
         final Spot spot;
         Origin origin;
         CompletableFuture<Void> done = new CompletableFuture<>();
-        int roomBytes = USUAL_BYTES;
+        int roomBytes;
         long askedMs;
 
-        Wish(Spot spot) {
+        Wish(Spot spot, int roomBytes) {
+            this.roomBytes = roomBytes;
             this.spot = spot;
         }
     }
 
     private final long bytesMax;
+    private final int usualBytes;
     private final LongSupplier nowMs;
     private final NavigableMap<Spot, Loaded> chunks = new TreeMap<>(Spot.ORDER);
 
@@ -111,6 +113,11 @@ final class ChunkCache {
     private long spareBytes;
 
     ChunkCache(long bytesMax, LongSupplier nowMs) {
+        this(bytesMax, USUAL_BYTES, nowMs);
+    }
+
+    ChunkCache(long bytesMax, int usualBytes, LongSupplier nowMs) {
+        this.usualBytes = usualBytes;
         this.bytesMax = bytesMax;
         this.nowMs = nowMs;
     }
@@ -177,7 +184,7 @@ final class ChunkCache {
     private Wish wish(Spot spot, Origin origin) {
         Wish wish = wishes.get(spot);
         if (wish == null) {
-            wish = new Wish(spot);
+            wish = new Wish(spot, usualBytes);
             wishes.put(spot, wish);
             waiting.add(wish);
         }
@@ -205,11 +212,11 @@ final class ChunkCache {
                     chunk.ahead().subList(0, Math.min(streak / 2, chunk.ahead().size()))) {
                 Spot next = chunk.base().at(offset);
                 if (offset < belowOffset
-                        && room >= USUAL_BYTES
+                        && room >= usualBytes
                         && !chunks.containsKey(next)
                         && !wishes.containsKey(next)) {
                     wish(next, origin);
-                    room -= USUAL_BYTES;
+                    room -= usualBytes;
                 }
             }
         }

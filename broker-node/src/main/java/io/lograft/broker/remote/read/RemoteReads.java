@@ -36,7 +36,12 @@ public final class RemoteReads implements ReadSource {
     private final EventLoop loop;
     private final ObjectCatalog catalog;
     private final ChunkCache chunks;
+    private final ChunkOutlines outlines;
+    private final ChunkCache pieces;
     private final RemoteSearch search;
+
+    /** The same caches for readers that jump. It is this object in that role. */
+    private final RemoteReads scattered;
 
     /** Owned by the loop. */
     private long warnAtMs = Long.MIN_VALUE;
@@ -45,10 +50,36 @@ public final class RemoteReads implements ReadSource {
     public RemoteReads(StoreCalls store, long cacheBytes, EventLoop loop) {
         this.downloads = new Downloads(store);
         this.loop = loop;
-        this.catalog = new ObjectCatalog(downloads, cacheBytes / 4);
+        this.catalog = new ObjectCatalog(downloads, cacheBytes / 8);
+        this.outlines = new ChunkOutlines(cacheBytes / 16);
+        this.pieces = new ChunkCache(cacheBytes / 16, ChunkOutlines.PIECE_BYTES, loop.clock()::nowMs);
         this.chunks = new ChunkCache(cacheBytes - cacheBytes / 4, loop.clock()::nowMs);
         this.search = new RemoteSearch(downloads, catalog, loop.clock()::nowMs);
-        loop.scheduleEvery(TICK_MS, chunks::tick);
+        this.scattered = new RemoteReads(this);
+        loop.scheduleEvery(TICK_MS, () -> {
+            chunks.tick();
+            pieces.tick();
+        });
+    }
+
+    private RemoteReads(RemoteReads sequential) {
+        this.downloads = sequential.downloads;
+        this.loop = sequential.loop;
+        this.catalog = sequential.catalog;
+        this.outlines = sequential.outlines;
+        this.pieces = sequential.pieces;
+        this.chunks = sequential.chunks;
+        this.search = sequential.search;
+        this.scattered = this;
+    }
+
+    @Override
+    public ReadSource scattered() {
+        return scattered;
+    }
+
+    private boolean isScattered() {
+        return equals(scattered);
     }
 
     public RemoteTimes times() {
@@ -56,7 +87,7 @@ public final class RemoteReads implements ReadSource {
     }
 
     public long cachedBytes() {
-        return catalog.usedBytes() + chunks.usedBytes();
+        return catalog.usedBytes() + chunks.usedBytes() + outlines.usedBytes() + pieces.usedBytes();
     }
 
     @Override
@@ -65,16 +96,22 @@ public final class RemoteReads implements ReadSource {
             return Optional.empty();
         }
         RemoteSpan span = partition.log().remote();
+        ChunkCache.Spot spot = spot(partition, offset);
         if (offset < span.startOffset()
                 || offset >= span.endOffset()
-                || chunks.find(spot(partition, offset)).isPresent()) {
+                || (isScattered() && pieces.find(spot).isPresent())
+                || chunks.find(spot).isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(chunks.request(spot(partition, offset), new PartitionOrigin(partition))
+        Optional<ChunkCache.Location> piece = isScattered() ? outlines.find(spot) : Optional.empty();
+        CompletableFuture<Void> downloaded = piece.isPresent()
+                ? pieces.request(spot, new PieceOrigin(new PartitionOrigin(partition), piece.get()))
+                : chunks.request(spot, new PartitionOrigin(partition));
+        return Optional.of(downloaded
                 // If the object has expired meanwhile, the reader finds its offset out of range.
                 .exceptionallyCompose(failure -> offset < partition.log().firstOffset()
-                        ? CompletableFuture.completedFuture(null)
-                        : CompletableFuture.failedFuture(failure)));
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(failure)));
     }
 
     @Override
@@ -133,6 +170,13 @@ public final class RemoteReads implements ReadSource {
             ByteBuffer filler = BatchRewriter.filler(offset, next - 1, Math.max(0, span.epochAt(offset)));
             return new CommittedRead(new LogRead.Batches(List.of(filler), next, filler.remaining()), List.of());
         }
+        Optional<ChunkCache.Loaded> piece = isScattered() ? pieces.find(spot(partition, offset)) : Optional.empty();
+        if (piece.isPresent()) {
+            pieces.leave(spot(partition, offset));
+            return new CommittedRead(
+                    slice(piece.get().batches(), offset, limit, end),
+                    piece.get().aborted());
+        }
         Optional<ChunkCache.Loaded> chunk = chunks.find(spot(partition, offset));
         if (chunk.isEmpty()) {
             // The offset has left the disk since the reader prepared it.
@@ -184,6 +228,16 @@ public final class RemoteReads implements ReadSource {
 
         @Override
         public CompletableFuture<ByteBuffer> download(ChunkCache.Location location) {
+            ChunkCache.Spot base = spot(partition, location.chunk().baseOffset());
+            return downloadOnly(location).thenApply(batches -> {
+                if (isScattered()) {
+                    outlines.learn(base, location, batches);
+                }
+                return batches;
+            });
+        }
+
+        CompletableFuture<ByteBuffer> downloadOnly(ChunkCache.Location location) {
             return logged(downloads.chunk(location.object(), location.chunk()));
         }
 
@@ -194,6 +248,19 @@ public final class RemoteReads implements ReadSource {
                     loop.execute(() -> warn(partition.name(), StoreException.unwrap(failure)));
                 }
             });
+        }
+    }
+
+    /** One piece of a chunk. Nothing is downloaded ahead of it. */
+    private record PieceOrigin(PartitionOrigin partition, ChunkCache.Location piece) implements ChunkCache.Origin {
+        @Override
+        public CompletableFuture<ChunkCache.Location> locate(long offset) {
+            return CompletableFuture.completedFuture(piece);
+        }
+
+        @Override
+        public CompletableFuture<ByteBuffer> download(ChunkCache.Location location) {
+            return partition.downloadOnly(location);
         }
     }
 

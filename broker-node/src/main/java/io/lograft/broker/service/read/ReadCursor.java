@@ -36,7 +36,7 @@ public final class ReadCursor implements AutoCloseable {
     private final ReadStart.Style style;
     private final Isolation isolation;
     private final Leaderships leaderships;
-    private final ReadSource source;
+    private ReadSource source;
     private final Executor loop;
     private final Runnable wake;
     private Phase phase = Phase.JUDGING;
@@ -87,6 +87,11 @@ public final class ReadCursor implements AutoCloseable {
         this.source = source;
         this.loop = loop;
         this.wake = wake;
+    }
+
+    /** Says that the reader needs only the batch at its offset. See {@link ReadSource#scattered}. */
+    public void expectOneBatch() {
+        source = source.scattered();
     }
 
     /** False until the offset is admitted or refused. */

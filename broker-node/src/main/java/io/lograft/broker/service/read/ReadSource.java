@@ -51,6 +51,11 @@ public interface ReadSource {
             IntFunction<ByteBuffer> memory)
             throws IOException;
 
+    /** This source for a reader that jumps from batch to batch, for which little more than one batch is prepared. */
+    default ReadSource scattered() {
+        return this;
+    }
+
     /** The part of this source that is on the broker's own disk. */
     default ReadSource local() {
         return LOCAL;

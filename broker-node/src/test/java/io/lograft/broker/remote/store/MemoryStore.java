@@ -15,6 +15,8 @@ public final class MemoryStore implements ObjectStore {
     /** Each as the operation and the key, such as "get a/b". */
     public final List<String> calls = new ArrayList<>();
 
+    public long downloadedBytes;
+
     public Predicate<String> refuses = call -> false;
 
     /** These calls are carried out, and fail nevertheless. */
@@ -42,8 +44,10 @@ public final class MemoryStore implements ObjectStore {
         if (whole == null) {
             throw StoreException.missing(key);
         }
-        return Arrays.copyOfRange(
+        byte[] part = Arrays.copyOfRange(
                 whole, Math.clamp(position, 0, whole.length), Math.clamp(position + sizeBytes, 0, whole.length));
+        downloadedBytes += part.length;
+        return part;
     }
 
     @Override

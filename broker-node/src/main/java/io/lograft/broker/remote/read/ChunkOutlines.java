@@ -1,0 +1,106 @@
+package io.lograft.broker.remote.read;
+
+import io.lograft.broker.remote.format.ObjectIndex;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.record.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * Where the batches lie in chunks that were downloaded before, within about a number of bytes. An object's index knows
+ * only whole chunks. With an outline, a reader that needs one batch downloads one piece of its chunk, and still verifies
+ * it. Safe for use by several threads.
+ */
+final class ChunkOutlines {
+    /** A piece has whole batches up to this size, or one larger batch. A smaller download would not be faster. */
+    static final int PIECE_BYTES = 16 << 10;
+
+    private static final int OUTLINE_BYTES = 512;
+    private static final int ENTRY_BYTES = 64;
+
+    /** The index lists the pieces as its chunks. */
+    private record Outline(RemoteObject object, ObjectIndex index) {
+        long sizeBytes() {
+            return OUTLINE_BYTES
+                    + (long) ENTRY_BYTES
+                            * (index.chunks().size() + index.aborted().size());
+        }
+    }
+
+    private final long bytesMax;
+    private final NavigableMap<ChunkCache.Spot, Outline> outlines = new TreeMap<>(ChunkCache.Spot.ORDER);
+    private final Queue<ChunkCache.Spot> byAge = new ArrayDeque<>();
+    private long usedBytes;
+
+    ChunkOutlines(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    synchronized long usedBytes() {
+        return usedBytes;
+    }
+
+    /** The piece that holds the spot. */
+    synchronized Optional<ChunkCache.Location> find(ChunkCache.Spot spot) {
+        Map.Entry<ChunkCache.Spot, Outline> floor = outlines.floorEntry(spot);
+        if (floor == null || !floor.getKey().at(spot.offset()).equals(spot)) {
+            return Optional.empty();
+        }
+        ObjectIndex index = floor.getValue().index();
+        return spot.offset() < index.chunks().getLast().nextOffset()
+                ? Optional.of(new ChunkCache.Location(floor.getValue().object(), index, index.chunkOf(spot.offset())))
+                : Optional.empty();
+    }
+
+    /** Notes the verified batches of the chunk that begins at the spot. */
+    void learn(ChunkCache.Spot base, ChunkCache.Location location, ByteBuffer batches) {
+        ObjectIndex.Chunk chunk = location.chunk();
+        List<ObjectIndex.Chunk> pieces = pieces(chunk, batches);
+        if (pieces.size() > 1) {
+            ObjectIndex index =
+                    new ObjectIndex(pieces, location.index().abortedIn(chunk.baseOffset(), chunk.nextOffset()));
+            keep(base, new Outline(location.object(), index));
+        }
+    }
+
+    private static List<ObjectIndex.Chunk> pieces(ObjectIndex.Chunk chunk, ByteBuffer batches) {
+        List<ObjectIndex.Chunk> pieces = new ArrayList<>();
+        long nextOffset = chunk.baseOffset();
+        for (int end = 0; end < batches.limit(); ) {
+            int start = end;
+            long baseOffset = nextOffset;
+            while (end < batches.limit()) {
+                BatchHeader batch = BatchHeader.read(batches, end);
+                if (end > start && end + batch.sizeBytes() - start > PIECE_BYTES) {
+                    break;
+                }
+                end += batch.sizeBytes();
+                nextOffset = batch.nextOffset();
+            }
+            CRC32C crc = new CRC32C();
+            crc.update(batches.slice(start, end - start));
+            pieces.add(new ObjectIndex.Chunk(
+                    baseOffset, nextOffset, chunk.position() + start, end - start, chunk.maxTimestampMs(), (int)
+                            crc.getValue()));
+        }
+        return pieces;
+    }
+
+    private synchronized void keep(ChunkCache.Spot base, Outline outline) {
+        if (outlines.putIfAbsent(base, outline) == null) {
+            byAge.add(base);
+            usedBytes += outline.sizeBytes();
+        }
+        while (usedBytes > bytesMax) {
+            usedBytes -= outlines.remove(byAge.remove()).sizeBytes();
+        }
+    }
+}
