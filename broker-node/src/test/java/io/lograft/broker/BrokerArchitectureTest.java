@@ -16,7 +16,9 @@ import static io.lograft.broker.ImportRules.WIRE;
 import static io.lograft.broker.ImportRules.mayUseOnly;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -338,6 +340,7 @@ final class BrokerArchitectureTest {
             WIRE,
             MESSAGES,
             GRPC,
+            "org.slf4j",
             "io.netty..");
 
     @ArchTest
@@ -502,7 +505,18 @@ final class BrokerArchitectureTest {
                     "java.nio.charset",
                     "java.util",
                     "java.util.function",
-                    "java.util.stream");
+                    "java.util.regex",
+                    "java.util.stream",
+                    "java.time");
+
+    /** A queue parses dates, but gets the present time as an argument. */
+    @ArchTest
+    static final ArchRule QUEUES_READ_NO_CLOCK = noClasses()
+            .that()
+            .resideInAnyPackage(ROOT + "queue", ROOT + "queue.redrive")
+            .should()
+            .callMethodWhere(JavaCall.Predicates.target(
+                    HasName.Predicates.nameMatching("now|system(UTC|DefaultZone|Default)?")));
 
     @ArchTest
     static final ArchRule THE_STORE_OF_QUEUES =

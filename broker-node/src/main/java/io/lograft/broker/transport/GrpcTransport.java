@@ -188,6 +188,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
+                SilentClients.watch(calls, lookInterval);
                 ArrivingRequests.watch(calls, doors, lookInterval);
                 return next.newHandler(calls);
             }
