@@ -4,6 +4,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +21,7 @@ final class DelayLimits {
     private static final long VALID_MS = 60_000;
     private static final long NO_LIMIT = -1;
 
-    private record Known(long retentionMs, long untilMs) {}
+    private record Known(long retentionMs, boolean usesAppendTime, long untilMs) {}
 
     private final Session session;
     private final Map<String, Known> topics = new ConcurrentHashMap<>();
@@ -36,13 +37,27 @@ final class DelayLimits {
             known = lookUp(record.topic());
             topics.put(record.topic(), known);
         }
-        long delayMs = record.deliverAtMs() - timestampMs;
-        return known == null || known.retentionMs() == NO_LIMIT || delayMs <= known.retentionMs()
-                ? null
-                : new Failure(
-                        ErrorCode.INVALID_REQUEST,
-                        "a delay of " + delayMs + " ms is longer than the retention.ms of topic '" + record.topic()
-                                + "', " + known.retentionMs() + ", so the record would be deleted before it is due");
+        if (known == null || known.retentionMs() == NO_LIMIT) {
+            return null;
+        }
+        long nowMs = System.currentTimeMillis();
+        return refusal(record, known.usesAppendTime() ? nowMs : timestampMs, known.retentionMs(), nowMs);
+    }
+
+    /** A record that is due already waits for nothing, so its delay cannot be what loses it. */
+    static Failure refusal(ProducerRecord record, long keptFromMs, long retentionMs, long nowMs) {
+        long delayMs = record.deliverAtMs() - nowMs;
+        if (delayMs <= 0 || record.deliverAtMs() - keptFromMs <= retentionMs) {
+            return null;
+        }
+        String limit = "the retention.ms of topic '" + record.topic() + "', " + retentionMs;
+        return new Failure(
+                ErrorCode.INVALID_REQUEST,
+                delayMs > retentionMs || record.timestampMs() == ProducerRecord.NOW
+                        ? "a delay of " + delayMs + " ms is longer than " + limit
+                                + ", so the record would be deleted before it is due"
+                        : "the record's timestamp is " + Instant.ofEpochMilli(keptFromMs) + ", and " + limit
+                                + ", counts from then, so the record would be deleted before it is due: leave out the timestamp, or raise retention.ms");
     }
 
     private Known lookUp(String topic) {
@@ -54,12 +69,13 @@ final class DelayLimits {
         } catch (LograftException e) {
             LOG.debug("delays for topic {} are not checked against its retention", topic, e);
             // Each denial is written to the brokers' audit log.
-            return new Known(NO_LIMIT, e.code().isDenial() ? Long.MAX_VALUE : ClientLoop.nowMs() + VALID_MS);
+            return new Known(NO_LIMIT, false, e.code().isDenial() ? Long.MAX_VALUE : ClientLoop.nowMs() + VALID_MS);
         }
         String retention = settings.getOrDefault("retention.ms", "");
         boolean deletes = settings.getOrDefault("cleanup.policy", "").contains("delete");
         return new Known(
                 deletes && retention.matches("[0-9]{1,18}") ? Long.parseLong(retention) : NO_LIMIT,
+                "LogAppendTime".equals(settings.get("message.timestamp.type")),
                 ClientLoop.nowMs() + VALID_MS);
     }
 }

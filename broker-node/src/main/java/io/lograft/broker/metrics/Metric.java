@@ -280,6 +280,14 @@ public enum Metric {
             "queue",
             "topic",
             "partition"),
+    QUEUE_UNREADABLE_DELAYS(
+            Section.QUEUES,
+            Type.COUNTER,
+            "lograft_queue_unreadable_delays",
+            "Records that were not delayed because their header `lograft-deliver-at` is no time.",
+            "queue",
+            "topic",
+            "partition"),
     MIRROR_LAG_TIME(
             Section.MIRRORS,
             Type.GAUGE,

@@ -12,6 +12,7 @@ import java.util.List;
  *     leased. Their bytes must not be changed
  * @param spans the leased records, in order
  * @param leaseMs after this time the records go to another worker, unless they are settled or renewed
+ * @param wantsIdleWorker as in {@link Grant}
  */
 public record Acquired(
         PartitionId partition,
@@ -19,7 +20,18 @@ public record Acquired(
         String message,
         List<ByteBuffer> batches,
         List<LeasedSpan> spans,
-        int leaseMs) {
+        int leaseMs,
+        boolean wantsIdleWorker) {
+
+    public Acquired(
+            PartitionId partition,
+            ErrorCode error,
+            String message,
+            List<ByteBuffer> batches,
+            List<LeasedSpan> spans,
+            int leaseMs) {
+        this(partition, error, message, batches, spans, leaseMs, false);
+    }
 
     public static Acquired refused(PartitionId partition, ErrorCode error, String message) {
         return new Acquired(partition, error, message, List.of(), List.of(), 0);

@@ -6,4 +6,5 @@ package io.lograft.broker.queue;
  * @param isFirst true if the answer is still empty, so that a batch above {@code bytesMax} may go into it
  * @param rivalCount how many other workers wait, for whom some of the free keys are left
  */
-public record Allowance(int recordsMax, int bytesMax, boolean isStrict, boolean isFirst, int rivalCount) {}
+public record Allowance(
+        int recordsMax, int bytesMax, boolean isStrict, boolean isFirst, int rivalCount, Company company) {}

@@ -10,4 +10,10 @@ import java.util.List;
  * @param isStrict false if the last batch may be leased whole, beyond {@code recordsMax}
  * @param waitMs how long to wait if there is no record
  */
-public record Demand(List<PartitionId> partitions, int recordsMax, int bytesMax, boolean isStrict, long waitMs) {}
+public record Demand(
+        List<PartitionId> partitions, int recordsMax, int bytesMax, boolean isStrict, long waitMs, Company company) {
+
+    public Demand(List<PartitionId> partitions, int recordsMax, int bytesMax, boolean isStrict, long waitMs) {
+        this(partitions, recordsMax, bytesMax, isStrict, waitMs, Company.UNKNOWN);
+    }
+}

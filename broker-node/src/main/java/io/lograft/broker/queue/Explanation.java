@@ -48,7 +48,8 @@ final class Explanation {
                 unfinished.deadCount,
                 unfinished.expiredCount,
                 Math.max(0, wallMs - oldestSinceMs(wallMs)),
-                obstacle);
+                obstacle,
+                scan.unreadableDelays);
     }
 
     private long dueCount(OpenRecord.State state, long wallMs) {

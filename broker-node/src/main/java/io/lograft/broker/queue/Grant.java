@@ -7,7 +7,9 @@ import java.util.List;
  * The records that one partition has leased to a worker.
  *
  * @param isSuspect true if they have failed often, so that no other record should go with them
+ * @param wantsIdleWorker true if the next record waits for a worker that asks as {@link Company#ALONE}
  */
-public record Grant(List<ByteBuffer> batches, List<LeasedSpan> spans, boolean isSuspect) {
-    static final Grant NONE = new Grant(List.of(), List.of(), false);
+public record Grant(List<ByteBuffer> batches, List<LeasedSpan> spans, boolean isSuspect, boolean wantsIdleWorker) {
+    static final Grant NONE = new Grant(List.of(), List.of(), false, false);
+    static final Grant FOR_IDLE_WORKER = new Grant(List.of(), List.of(), false, true);
 }

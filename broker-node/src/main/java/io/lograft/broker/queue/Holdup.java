@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param key cut to {@link #KEY_BYTES_MAX}; empty if the record has none, or cannot be read now
  * @param attempts those that have failed
  * @param member who holds the lease; empty if the record is not leased
- * @param sinceMs when the lease began, since the Unix epoch; 0 if the record is not leased
+ * @param sinceMs when the record was delivered, since the Unix epoch; 0 if the record is not leased
  * @param untilMs when the lease ends or the record is due, since the Unix epoch; else 0
  * @param behind how many later records of its key wait for it
  * @param reason of its last failure, if this leader knows it

@@ -41,6 +41,11 @@ final class Leases {
         return new Lease(holder, time.wallMs(), time.nowMs() + leaseMs, ++lastNumber);
     }
 
+    /** A lease that continues an earlier one, and so counts from the same delivery. */
+    Lease renewal(Lease earlier, LeaseHolder holder, int leaseMs, QueueTime time) {
+        return new Lease(holder, earlier.sinceWallMs, time.nowMs() + leaseMs, ++lastNumber);
+    }
+
     /** Moves the record into this lease. */
     void add(Lease lease, OpenRecord record) {
         drop(record);

@@ -21,6 +21,9 @@ final class LogScan {
     ScanRules rules;
     int openMax;
 
+    /** Scanned records whose delay is no time. Not stored. */
+    long unreadableDelays;
+
     /** Open records from here on may lack the hash of their key. */
     private long keysKnownBelow;
 
@@ -106,8 +109,11 @@ final class LogScan {
                 next = offset;
                 return;
             }
-            long keyHash = rules.isOrdered() ? batch.keyHash(index) : KeyHashes.UNKNOWN;
             long dueMs = dueMs(batch, index);
+            long keyHash = rules.isOrdered() ? batch.keyHash(index) : KeyHashes.UNKNOWN;
+            if (rules.hasDelays() && batch.dueMs(index, rules) == QueueBatch.UNREADABLE_TIME) {
+                unreadableDelays++;
+            }
             KeyLane lane = dueMs == 0 && KeyHashes.isKey(keyHash) ? lanes.find(keyHash) : null;
             if (lane != null && (lane.isBehind() || isFull(lane))) {
                 lanes.passOver(lane, offset);
@@ -119,7 +125,7 @@ final class LogScan {
     }
 
     private long dueMs(QueueBatch batch, int index) {
-        return rules.hasDelays() ? batch.dueMs(index) : 0;
+        return rules.hasDelays() ? Math.max(0, batch.dueMs(index, rules)) : 0;
     }
 
     private static boolean isFull(KeyLane lane) {

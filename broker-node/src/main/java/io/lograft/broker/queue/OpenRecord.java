@@ -40,6 +40,12 @@ final class OpenRecord {
     /** How many records were leased together with it for its last failed attempt; 0 if unknown. Not stored. */
     short groupSize;
 
+    /** True if its last delivery ended without a word from its worker. Not stored. */
+    boolean wasAbandoned;
+
+    /** True if its last delivery was to a worker that asked as {@link Company#SHARED}. Not stored. */
+    boolean hasCompany;
+
     /** Since the Unix epoch, or 0. Must not change while the record is in the {@link Timetable}. */
     long dueMs;
 

@@ -9,7 +9,8 @@ import java.util.PriorityQueue;
  * Chooses the records of one {@link Grant}, lowest offset first.
  *
  * <p>A record that kills its workers fails its neighbours too. So from half of their attempts on, records go in groups
- * that halve with each attempt, and for the last attempt alone.
+ * that halve with each attempt, and for the last attempt alone. A worker that runs the records of several grants at once
+ * must also be idle for that attempt, if the attempt before it was lost with its worker. See {@link Company}.
  */
 final class Picking {
     private final QueueLog log;
@@ -30,6 +31,7 @@ final class Picking {
     private int countMax;
     private int keysLeft;
     private boolean isSuspect;
+    private boolean wantsIdleWorker;
     private long spanFirst;
     private long spanLast;
     private int spanAttempt;
@@ -56,7 +58,14 @@ final class Picking {
             boolean isInLastBatch =
                     lastBatch != null && record.offset <= lastBatch.header().lastOffset();
             boolean isFull = count >= countMax && (allowance.isStrict() || isSuspect || !isInLastBatch);
-            if (isFull || (count > 0 && mustGoApart(record))) {
+            if (!suitsCompany(record)) {
+                wantsIdleWorker = isLoneAttempt(record);
+                break;
+            }
+            // Another partition has put records into the answer. Each call begins at another one, so this gets its
+            // turn.
+            boolean joinsOthers = !allowance.isFirst() && (isLastAttempt(record) || halvings(record) > 0);
+            if (isFull || joinsOthers || (count > 0 && mustGoApart(record))) {
                 break;
             }
             QueueBatch batch =
@@ -76,16 +85,29 @@ final class Picking {
             }
         }
         if (count == 0) {
-            return Grant.NONE;
+            return wantsIdleWorker ? Grant.FOR_IDLE_WORKER : Grant.NONE;
         }
         spans.add(new LeasedSpan(spanFirst, spanLast, spanAttempt));
-        return new Grant(batches, spans, isSuspect);
+        return new Grant(batches, spans, isSuspect, wantsIdleWorker);
     }
 
     private OpenRecord next(long fromOffset) {
         OpenRecord ready = keysLeft > 0 ? unfinished.records.readyFrom(fromOffset) : null;
         boolean isFollower = !followers.isEmpty() && (ready == null || followers.peek().offset < ready.offset);
         return isFollower ? followers.poll() : ready;
+    }
+
+    private boolean suitsCompany(OpenRecord record) {
+        return switch (allowance.company()) {
+            case UNKNOWN -> true;
+            case SHARED -> !isLoneAttempt(record);
+            case DRAINING -> false;
+            case ALONE -> isLoneAttempt(record);
+        };
+    }
+
+    private boolean isLoneAttempt(OpenRecord record) {
+        return record.wasAbandoned && isLastAttempt(record);
     }
 
     private boolean mustGoApart(OpenRecord record) {
@@ -126,6 +148,7 @@ final class Picking {
         keysLeft -= lane != null && lane.leasedCount == 0 ? 1 : 0;
         unfinished.lease(record, lease.holder);
         leases.add(lease, record);
+        record.hasCompany = allowance.company() == Company.SHARED;
         // After a failure the key goes one record at a time, as the next ones would probably come back untried.
         if (lane != null && lease.holder.kind() == WorkerKind.NATIVE && record.attempts == 0 && lane.next() != null) {
             followers.add(lane.next());

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A batch of the log, with the offsets, keys and due times of its records. It is decoded at most once, and only if more
+ * A batch of the log, with the offsets, keys and due times of its records. It is decoded once for each rule of reading times, and only if more
  * than its header is needed. Markers and aborted batches have no records here.
  */
 public final class QueueBatch {
-    private static final int TIME_DIGITS_MAX = 18;
+    static final long UNREADABLE_TIME = -1;
 
     private final RecordBatch batch;
     private final BatchHeader header;
@@ -30,6 +30,9 @@ public final class QueueBatch {
 
     /** Null if no record has a due time. */
     private long[] dueTimesMs;
+
+    /** The rule by which the due times were read. */
+    private boolean readsAnyTime = true;
 
     private QueueBatch(RecordBatch batch, int count) {
         this.batch = batch;
@@ -88,8 +91,13 @@ public final class QueueBatch {
         return keyHashes[index];
     }
 
-    /** 0 if the record has no delay. */
-    long dueMs(int index) {
+    /** 0 if the record has no delay, or {@link #UNREADABLE_TIME}. */
+    long dueMs(int index, ScanRules rules) {
+        if (rules.readsAnyTime() != readsAnyTime) {
+            readsAnyTime = rules.readsAnyTime();
+            offsetDeltas = null;
+            dueTimesMs = null;
+        }
         decode();
         return dueTimesMs == null ? 0 : dueTimesMs[index];
     }
@@ -120,8 +128,9 @@ public final class QueueBatch {
             keyHashes[index] = record.hasKey()
                     ? KeyHashes.of(record.array(), record.keyPosition(), record.keySizeBytes())
                     : KeyHashes.NO_KEY;
-            long dueMs = record.headerCount() == 0 ? 0 : deliverAt(record.headers());
-            if (dueMs > 0) {
+            DeliveryTime time = record.headerCount() == 0 ? DeliveryTime.NONE : deliverAt(record.headers());
+            long dueMs = time.isUnreadable() ? UNREADABLE_TIME : time.dueMs();
+            if (dueMs != 0) {
                 dueTimesMs = dueTimesMs == null ? new long[count] : dueTimesMs;
                 dueTimesMs[index] = dueMs;
             }
@@ -133,24 +142,13 @@ public final class QueueBatch {
         }
     }
 
-    /** The last header of the name counts. One that is not a number means no delay. */
-    private static long deliverAt(List<RecordHeader> headers) {
+    /** The last header of the name counts. */
+    private DeliveryTime deliverAt(List<RecordHeader> headers) {
         for (RecordHeader header : headers.reversed()) {
             if (header.key().equals(ScanRules.DELIVER_AT_HEADER)) {
-                return header.value() == null || header.value().length > TIME_DIGITS_MAX ? 0 : number(header.value());
+                return readsAnyTime ? DeliveryTime.ofAnyForm(header.value()) : DeliveryTime.ofDigits(header.value());
             }
         }
-        return 0;
-    }
-
-    private static long number(byte[] digits) {
-        long number = 0;
-        for (byte digit : digits) {
-            if (digit < '0' || digit > '9') {
-                return 0;
-            }
-            number = number * 10 + (digit - '0');
-        }
-        return number;
+        return DeliveryTime.NONE;
     }
 }

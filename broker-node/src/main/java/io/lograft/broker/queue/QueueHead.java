@@ -23,6 +23,7 @@ public record QueueHead(
     private static final int ORDERED = 1;
     private static final int DELAYS = 2;
     private static final int COMMITTED = 4;
+    private static final int ANY_TIME = 8;
 
     /** The head of a queue that begins at this offset. */
     public static QueueHead at(long offset, int lastEpoch, ScanRules rules) {
@@ -32,7 +33,8 @@ public record QueueHead(
     public byte[] encode() {
         int flags = (rules.isOrdered() ? ORDERED : 0)
                 | (rules.hasDelays() ? DELAYS : 0)
-                | (rules.isolation() == Isolation.COMMITTED ? COMMITTED : 0);
+                | (rules.isolation() == Isolation.COMMITTED ? COMMITTED : 0)
+                | (rules.readsAnyTime() ? ANY_TIME : 0);
         return ByteBuffer.allocate(SIZE_BYTES)
                 .put(PageCodec.VERSION)
                 .put((byte) flags)
@@ -52,7 +54,8 @@ public record QueueHead(
         ScanRules rules = new ScanRules(
                 (flags & ORDERED) != 0,
                 (flags & DELAYS) != 0,
-                (flags & COMMITTED) != 0 ? Isolation.COMMITTED : Isolation.UNCOMMITTED);
+                (flags & COMMITTED) != 0 ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
+                (flags & ANY_TIME) != 0);
         return new QueueHead(
                 bytes.getLong(),
                 bytes.getInt(),

@@ -124,7 +124,12 @@ public final class QueuePartition {
             return Grant.NONE;
         }
         Allowance within = new Allowance(
-                wanted, allowance.bytesMax(), allowance.isStrict(), allowance.isFirst(), allowance.rivalCount());
+                wanted,
+                allowance.bytesMax(),
+                allowance.isStrict(),
+                allowance.isFirst(),
+                allowance.rivalCount(),
+                allowance.company());
         Leases.Lease lease = leases.begin(holder, policy.leaseMs(), time);
         Grant grant = new Picking(
                         log, unfinished, leases, lease, within, policy.retries().attemptsMax())

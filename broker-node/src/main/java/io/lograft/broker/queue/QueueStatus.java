@@ -14,6 +14,7 @@ package io.lograft.broker.queue;
  * @param expired records that retention deleted before they were finished, in the same time
  * @param oldestAgeMs of the oldest unfinished record whose time has come; 0 if there is none
  * @param obstacle why the partition as a whole does not go on, as a sentence for people; empty if it does
+ * @param unreadableDelays records whose delay is no time, since this leader loaded the queue
  */
 public record QueueStatus(
         long startOffset,
@@ -27,9 +28,10 @@ public record QueueStatus(
         long dead,
         long expired,
         long oldestAgeMs,
-        String obstacle) {
+        String obstacle,
+        long unreadableDelays) {
 
-    public static final QueueStatus NOT_STARTED = new QueueStatus(-1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "");
+    public static final QueueStatus NOT_STARTED = new QueueStatus(-1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
 
     public boolean isStarted() {
         return startOffset >= 0;

@@ -69,7 +69,7 @@ final class Reopening {
             sightings.put(
                     record,
                     batch.contains(record.offset()) && isMeant.test(record, batch)
-                            ? new Sighting(true, batch.keyHash(index), batch.dueMs(index) != 0)
+                            ? new Sighting(true, batch.keyHash(index), batch.dueMs(index, scan.rules) > 0)
                             : new Sighting(false, KeyHashes.UNKNOWN, false));
         });
     }

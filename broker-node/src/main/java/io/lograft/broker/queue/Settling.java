@@ -2,12 +2,15 @@ package io.lograft.broker.queue;
 
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Ends leases: by a worker's word, or because the worker is gone or late. */
 final class Settling {
@@ -51,7 +54,9 @@ final class Settling {
                     "the member does not hold offset " + lost.getFirst().first()
                             + ": its lease has ended, or the record is settled already");
         }
-        Leases.Lease renewed = leases.begin(holder, policy.get().leaseMs(), time);
+        Map<Leases.Lease, Leases.Lease> renewals = new HashMap<>();
+        UnaryOperator<Leases.Lease> renewed = lease -> renewals.computeIfAbsent(
+                lease, earlier -> leases.renewal(earlier, holder, policy.get().leaseMs(), time));
         for (Settlement settlement : settlements) {
             for (OpenRecord record = unfinished.records.from(settlement.first());
                     record != null && record.offset <= settlement.last();
@@ -100,18 +105,21 @@ final class Settling {
         return record.lease != null && record.lease.holder.member().equals(holder.member());
     }
 
-    private void apply(Settlement settlement, OpenRecord record, Leases.Lease renewed, long wallMs) {
+    private void apply(Settlement settlement, OpenRecord record, UnaryOperator<Leases.Lease> renewed, long wallMs) {
         switch (settlement.kind()) {
             case ACCEPT -> {
                 leases.drop(record);
                 unfinished.finish(record);
             }
-            case RETRY -> fail(record, settlement.pauseMs(), settlement.reason(), wallMs);
+            case RETRY -> {
+                record.wasAbandoned = false;
+                fail(record, settlement.pauseMs(), settlement.reason(), wallMs);
+            }
             case REJECT -> {
                 noteFailure(record, settlement.reason().isEmpty() ? "a worker rejected it" : settlement.reason());
                 deadLetters.kill(record);
             }
-            case RENEW -> leases.add(renewed, record);
+            case RENEW -> leases.add(renewed.apply(record.lease), record);
             case UNTRIED -> giveBack(record);
         }
     }
@@ -120,12 +128,20 @@ final class Settling {
     void takeBack(List<OpenRecord> records, String reason, long wallMs) {
         Set<KeyLane> failedKeys = new HashSet<>();
         for (OpenRecord record : records) {
-            if (record.lane == null || failedKeys.add(record.lane)) {
+            boolean mayHaveBegun = record.lane == null || failedKeys.add(record.lane);
+            record.wasAbandoned |= mayHaveBegun;
+            if (mayHaveBegun && !isLastAttemptInCompany(record)) {
                 fail(record, Settlement.BY_POLICY, reason, wallMs);
             } else {
                 giveBack(record);
             }
         }
+    }
+
+    /** A neighbour may have killed the worker, so it is repeated alone. A queue with one attempt repeats nothing. */
+    private boolean isLastAttemptInCompany(OpenRecord record) {
+        return record.hasCompany
+                && record.attempts >= Math.max(1, policy.get().retries().attemptsMax() - 1);
     }
 
     private void fail(OpenRecord record, long askedPauseMs, String reason, long wallMs) {

@@ -140,6 +140,13 @@ public final class QueueFindings {
                     "has lost " + Amount.of(expired, "unfinished record") + " to retention or deletion so far",
                     "raise retention.ms and retention.bytes of its topics, or add workers"));
         }
+        long unreadable = QueueJson.sum(queue.partitions(), QueueDescription.Progress::unreadableDelays);
+        if (unreadable > 0) {
+            findings.add(new Finding(
+                    "has ignored the delay of " + Amount.of(unreadable, "record")
+                            + ", as lograft-deliver-at is no time",
+                    "let the producer write milliseconds since 1970 into that header, as text"));
+        }
     }
 
     private void deadLetterTopic() {

@@ -96,6 +96,7 @@ public final class QueueJson {
                 "dying", sum(all, QueueDescription.Progress::dying),
                 "dead", sum(all, QueueDescription.Progress::dead),
                 "expired", sum(all, QueueDescription.Progress::expired),
+                "unreadableDelays", sum(all, QueueDescription.Progress::unreadableDelays),
                 "oldestAgeMs", oldestAgeMs);
         if (!areKnown) {
             counts.replaceAll((name, count) -> null);

@@ -53,7 +53,7 @@ final class QueueDumpTest {
 
     @Test
     void decodesTopicsHeadsPagesAndTombstones() throws IOException {
-        QueueHead head = QueueHead.at(300, 4, new ScanRules(true, false, Isolation.COMMITTED));
+        QueueHead head = QueueHead.at(300, 4, new ScanRules(true, false, Isolation.COMMITTED, false));
         add(
                 QueueLogKey.newBuilder()
                         .setQueue("billing")

@@ -33,7 +33,7 @@ final class DrivenQueue {
 
     static QueuePolicy policy(boolean isOrdered, int attemptsMax, long backoffMs, String deadLetterTopic) {
         return new QueuePolicy(
-                new ScanRules(isOrdered, true, Isolation.COMMITTED),
+                new ScanRules(isOrdered, true, Isolation.COMMITTED, true),
                 new QueuePolicy.Retries(attemptsMax, backoffMs, 4 * backoffMs),
                 LEASE_MS,
                 true,
@@ -78,7 +78,8 @@ final class DrivenQueue {
     /** Asks as a waiting call does: again, for as long as the partition has more to look at. */
     List<LeasedSpan> lease(LeaseHolder worker, int recordsMax) {
         while (true) {
-            Grant grant = core.acquire(worker, new Allowance(recordsMax, Integer.MAX_VALUE, true, true, 0), time());
+            Grant grant = core.acquire(
+                    worker, new Allowance(recordsMax, Integer.MAX_VALUE, true, true, 0, Company.UNKNOWN), time());
             boolean wasWaiting = isStoring && core.isWriteUrgent();
             boolean isCutShort = core.isCutShort();
             storeIfOn();
@@ -86,6 +87,14 @@ final class DrivenQueue {
                 return grant.spans();
             }
         }
+    }
+
+    /** Asks once, as the SDK does. */
+    Grant ask(LeaseHolder worker, int recordsMax, Company company) {
+        Grant grant =
+                core.acquire(worker, new Allowance(recordsMax, Integer.MAX_VALUE, true, true, 0, company), time());
+        storeIfOn();
+        return grant;
     }
 
     List<Long> take(LeaseHolder worker, int recordsMax) {

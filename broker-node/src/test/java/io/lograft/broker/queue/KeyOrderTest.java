@@ -94,7 +94,7 @@ final class KeyOrderTest {
     void freeKeysAreSharedAmongTheWorkersThatWait() {
         queue.log.append("a", "b", "a", "b");
 
-        Grant grant = queue.core.acquire(sdk, new Allowance(10, 1 << 20, true, true, 1), queue.time());
+        Grant grant = queue.core.acquire(sdk, new Allowance(10, 1 << 20, true, true, 1, Company.UNKNOWN), queue.time());
 
         assertThat(grant.spans()).containsExactly(new LeasedSpan(0, 0, 1), new LeasedSpan(2, 2, 1));
     }

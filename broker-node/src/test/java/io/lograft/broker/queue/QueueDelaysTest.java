@@ -3,6 +3,7 @@ package io.lograft.broker.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.testing.TestSize;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Random;
@@ -59,9 +60,61 @@ final class QueueDelaysTest {
 
     @Test
     void aBadHeaderMeansNoDelay() {
-        queue.log.appendDelayed(null, "soon", "", "-5", "99999999999999999999999", in(1));
+        queue.log.appendDelayed(
+                null, "soon", "", "-5", "99999999999999999999999", "600000", "2030-01-01T00:00:00", in(1));
 
-        assertThat(queue.drain(worker)).containsExactly(0L, 1L, 2L, 3L);
+        assertThat(queue.drain(worker)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L);
+        assertThat(queue.status().unreadableDelays())
+                .as("an empty value means no delay")
+                .isEqualTo(5);
+    }
+
+    @Test
+    void aTimeMayBeWrittenInAnyUsualForm() {
+        String[] forms = {
+            "1700000600000",
+            "1700000599999.1",
+            "1700000600",
+            "1700000600.0",
+            "1700000600000000",
+            "1700000600000000000",
+            "1.7000006E12",
+            " 1700000600000\n",
+            "\"1700000600000\"",
+            "2023-11-14T22:23:20Z",
+            "2023-11-14 23:23:20.000+01:00"
+        };
+        queue.log.appendDelayed(null, forms);
+
+        queue.pass(599_999);
+        assertThat(queue.drain(worker)).isEmpty();
+        queue.pass(1);
+        assertThat(queue.drain(worker)).hasSize(forms.length);
+        assertThat(queue.status().unreadableDelays()).isZero();
+        assertThat(DeliveryTime.ofAnyForm(ByteBuffer.allocate(8)
+                                .putLong(1_700_000_600_000L)
+                                .array())
+                        .dueMs())
+                .isEqualTo(1_700_000_600_000L);
+    }
+
+    @Test
+    void aRecordThatAnOlderLeaderCountedBehindItsKeyIsNotLostToANewFormOfTime() {
+        QueuePolicy now = DrivenQueue.policy(true, 100, 0, "");
+        ScanRules digitsOnly = new ScanRules(true, true, now.rules().isolation(), false);
+        DrivenQueue ordered = new DrivenQueue(
+                new QueuePolicy(digitsOnly, now.retries(), now.leaseMs(), true, now.leasesMax(), now.openMax(), ""));
+        ordered.log.appendDelayed(
+                "a", Collections.nCopies(200, "2023-11-14T22:23:20Z").toArray(String[]::new));
+        ordered.settle(worker, Settlement.Kind.ACCEPT, ordered.take(worker, 1));
+
+        ordered.configure(now);
+        ordered.failOver();
+
+        assertThat(ordered.drain(worker)).hasSize(199);
+        ordered.log.appendDelayed("a", "2023-11-14T22:23:20Z");
+        assertThat(ordered.drain(worker)).isEmpty();
+        assertThat(ordered.status().delayed()).isOne();
     }
 
     @Test

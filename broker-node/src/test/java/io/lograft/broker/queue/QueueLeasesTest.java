@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +118,20 @@ final class QueueLeasesTest {
 
         assertThat(queue.pass(1)).isEqualTo(Map.of(one, List.of(new OffsetSpan(0, 0))));
         assertThat(queue.lease(two, 10)).containsExactly(new LeasedSpan(0, 0, 2));
+    }
+
+    @Test
+    void aRenewedLeaseStillCountsFromItsDelivery() {
+        queue.log.append("a", "b");
+        queue.take(one, 1);
+        queue.pass(1_000);
+        queue.take(one, 1);
+        queue.pass(9_000);
+        queue.settle(one, Settlement.Kind.RENEW, List.of(0L, 1L));
+
+        assertThat(queue.run(new QueueCommand.Explain(Optional.empty())).holdups())
+                .extracting(Holdup::sinceMs)
+                .containsExactly(DrivenQueue.START_MS, DrivenQueue.START_MS + 1_000);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.LeasedSpan;
 import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
@@ -89,6 +90,7 @@ final class QueueChecker {
     private final boolean isOrdered;
     private final Map<PartitionId, Partition> partitions = new HashMap<>();
     private final Map<String, Fate> byId = new HashMap<>();
+    private int attemptsMax = Integer.MAX_VALUE;
     private boolean isSuspended;
     private boolean doPausesCount = true;
 
@@ -101,6 +103,12 @@ final class QueueChecker {
     /** An unclean election may have lost records, state or dead letters, so the queue only has to come to rest. */
     void suspend() {
         isSuspended = true;
+    }
+
+    /** Notes the queue's number of attempts, and returns it. */
+    int limitAttempts(int count) {
+        attemptsMax = count;
+        return count;
     }
 
     void pausesEnd() {
@@ -133,7 +141,7 @@ final class QueueChecker {
                 .toArray();
     }
 
-    void delivered(Session session, Acquired acquired) {
+    void delivered(Session session, Company company, Acquired acquired) {
         world.trace(() -> session + " gets " + acquired.spans());
         if (isSuspended) {
             return;
@@ -150,6 +158,9 @@ final class QueueChecker {
                     return;
                 }
                 checkRecord(session, fate, span.attempt());
+                if (company == Company.SHARED && span.attempt() >= attemptsMax) {
+                    checkMayHaveCompany(session, fate);
+                }
                 if (isOrdered && fate.record.key() != null) {
                     checkKey(session, fate, begun);
                 }
@@ -171,6 +182,17 @@ final class QueueChecker {
         long earlyMs = (doPausesCount ? fate.notBeforeMs : fate.record.dueMs()) - cluster.latestWallMs();
         require(earlyMs <= 0, Invariant.NOTHING_EARLY, () -> session + " gets " + fate + " " + earlyMs + " ms early");
         requireFree(session, fate);
+    }
+
+    /** A new leader does not know how the attempt before has ended. */
+    private void checkMayHaveCompany(Session session, Fate fate) {
+        boolean wasAbandoned =
+                fate.holder != null && fate.unansweredCount == 0 && fate.leasedInEpoch == session.leaderEpoch();
+        require(
+                !wasAbandoned,
+                Invariant.LAST_ATTEMPT_ALONE,
+                () -> session + " may run other records beside the last attempt of " + fate + ", which was lost with "
+                        + fate.holder);
     }
 
     /** A lease ends with its leader, and the worker may still be running then. */

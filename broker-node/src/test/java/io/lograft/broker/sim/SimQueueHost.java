@@ -112,7 +112,7 @@ final class SimQueueHost {
                     real.acquire(demand),
                     answer -> answer.stream()
                             .filter(acquired -> acquired.error() == ErrorCode.NONE)
-                            .forEach(acquired -> checker.delivered(this, acquired)));
+                            .forEach(acquired -> checker.delivered(this, demand.company(), acquired)));
         }
 
         CompletableFuture<Settled> settle(List<Settlement> settlements) {

@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.Demand;
 import io.lograft.broker.queue.OffsetSpan;
 import io.lograft.broker.queue.Settled;
@@ -46,6 +47,9 @@ final class SimQueueWorker {
 
     private boolean isGone;
 
+    /** What it says with its next request. It holds nothing then, so it never has to drain. */
+    private Company company;
+
     SimQueueWorker(SimCluster cluster, SimQueues run, PartitionId partition) {
         this.cluster = cluster;
         this.world = cluster.world();
@@ -53,6 +57,9 @@ final class SimQueueWorker {
         this.partition = partition;
         this.member = "w" + cluster.freshClient();
         this.kind = world.chance(0.5) ? WorkerKind.KAFKA : WorkerKind.NATIVE;
+        // Runs with a planted mistake keep the workers that their seeds were found with.
+        this.company =
+                kind == WorkerKind.NATIVE && cluster.mutation() == Mutation.NONE ? Company.SHARED : Company.UNKNOWN;
         this.link = run.link(partition);
         if (world.chance(0.6)) {
             link.stayUntilClosed();
@@ -85,7 +92,9 @@ final class SimQueueWorker {
                 world.between(1, world.chance(0.3) ? 5 : 100),
                 world.chance(0.1) ? world.between(1, 1_000) : 1 << 20,
                 world.chance(0.5),
-                waitMs);
+                company == Company.ALONE ? 0 : waitMs,
+                company);
+        company = company == Company.ALONE ? Company.SHARED : company;
         call(
                 session -> session.acquire(demand),
                 answer ->
@@ -100,6 +109,11 @@ final class SimQueueWorker {
         if (acquired.error() != ErrorCode.NONE) {
             link.close();
             askLater();
+            return;
+        }
+        company = acquired.wantsIdleWorker() ? Company.ALONE : company;
+        if (acquired.spans().isEmpty()) {
+            ask();
             return;
         }
         if (isMishap(0.3)) {

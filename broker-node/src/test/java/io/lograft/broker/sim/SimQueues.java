@@ -106,7 +106,7 @@ final class SimQueues {
                 "share.record.lock.duration.ms",
                 Integer.toString(world.between(300, 2_000)),
                 "share.delivery.count.limit",
-                Integer.toString(world.between(2, 6)),
+                Integer.toString(checker.limitAttempts(world.between(2, 6))),
                 "share.retry.backoff.ms",
                 Integer.toString(world.chance(0.3) ? 0 : world.between(1, 200)),
                 "share.retry.backoff.max.ms",

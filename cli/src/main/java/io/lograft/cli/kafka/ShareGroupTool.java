@@ -101,7 +101,8 @@ final class ShareGroupTool {
         return (clients, group, out) -> {
             ShareGroupDescription described = described(clients.admin(), group);
             if (described.members().isEmpty()) {
-                clients.err().println("\nShare group '" + group + "' has no active members.");
+                clients.err().println();
+                clients.err().println("Share group '" + group + "' has no active members.");
             }
             if (line.has("state")) {
                 out.print(shapes.state(described));

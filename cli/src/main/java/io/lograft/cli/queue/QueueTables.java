@@ -43,6 +43,11 @@ final class QueueTables {
         queue.partitions().stream()
                 .filter(progress -> !progress.obstacle().isEmpty())
                 .forEach(progress -> out.println(progress.partition() + ": " + progress.obstacle()));
+        queue.partitions().stream()
+                .filter(progress -> progress.unreadableDelays() > 0)
+                .forEach(progress -> out.println(
+                        progress.partition() + ": the delay of " + Amount.of(progress.unreadableDelays(), "record")
+                                + " was ignored, as lograft-deliver-at is no time"));
     }
 
     private static Table workers(List<QueueDescription.Worker> workers) {

@@ -3,8 +3,10 @@ package io.lograft.client.queue;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.queue.WorkerRuntime;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,6 +38,19 @@ final class HandlerThreads {
         this.runtime = runtime;
         this.deliveries = deliveries;
         this.handler = handler;
+    }
+
+    /** A handler that ends as the other one's stage does. */
+    static QueueHandler awaiting(AsyncQueueHandler handler) {
+        return delivery -> {
+            try {
+                Objects.requireNonNull(handler.handle(delivery), "the handler returned no stage")
+                        .toCompletableFuture()
+                        .get();
+            } catch (ExecutionException failed) {
+                throw failed.getCause() instanceof Exception cause ? cause : failed;
+            }
+        };
     }
 
     void start(int count) {

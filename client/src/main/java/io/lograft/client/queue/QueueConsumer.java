@@ -192,6 +192,11 @@ public final class QueueConsumer implements AutoCloseable {
         threads.throwIfFailed();
     }
 
+    /** Like {@link #process}, and waits for each stage that the handler returns. So many records are in progress at once. */
+    public void processAsync(int concurrency, AsyncQueueHandler handler) {
+        process(concurrency, HandlerThreads.awaiting(handler));
+    }
+
     public boolean isClosed() {
         return closed.isDone();
     }

@@ -62,6 +62,7 @@ public record QueueDescription(
      * @param oldestAgeMs of the oldest unfinished record whose time has come
      * @param obstacle why the partition as a whole does not go on, or why nothing is known of it; else empty
      * @param holdups only from {@code explain}: up to 20, those with the most records behind them first
+     * @param unreadableDelays records whose header {@code lograft-deliver-at} is no time, since the leader loaded the queue
      */
     public record Progress(
             TopicPartition partition,
@@ -77,7 +78,42 @@ public record QueueDescription(
             long expired,
             long oldestAgeMs,
             String obstacle,
-            List<Held> holdups) {
+            List<Held> holdups,
+            long unreadableDelays) {
+
+        /** Without unreadable delays. */
+        public Progress(
+                TopicPartition partition,
+                long startOffset,
+                long endOffset,
+                long ready,
+                long leased,
+                long waiting,
+                long delayed,
+                long behind,
+                long dying,
+                long dead,
+                long expired,
+                long oldestAgeMs,
+                String obstacle,
+                List<Held> holdups) {
+            this(
+                    partition,
+                    startOffset,
+                    endOffset,
+                    ready,
+                    leased,
+                    waiting,
+                    delayed,
+                    behind,
+                    dying,
+                    dead,
+                    expired,
+                    oldestAgeMs,
+                    obstacle,
+                    holdups,
+                    0);
+        }
 
         /** The number of unfinished records. */
         public long lag() {
@@ -92,7 +128,7 @@ public record QueueDescription(
      * @param cause READY, LEASED, WAITING, DELAYED or DYING
      * @param attempts those that have failed
      * @param member who holds the lease; else empty
-     * @param sinceMs when the lease began; else 0
+     * @param sinceMs when the record was delivered; else 0
      * @param untilMs when the lease ends or the record is due; else 0
      * @param behind how many later records of its key wait for it
      * @param reason of its last failure, if the leader knows it

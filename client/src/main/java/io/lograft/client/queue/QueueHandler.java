@@ -9,6 +9,9 @@ package io.lograft.client.queue;
  */
 @FunctionalInterface
 public interface QueueHandler {
-    /** A return acknowledges the record and an exception retries it, unless the handler has settled it itself. */
+    /**
+     * A return acknowledges the record and an exception retries it, unless the handler has settled it itself. Java drops
+     * the value of a lambda here, so give work that returns a future to {@link QueueConsumer#processAsync}.
+     */
     void handle(Delivery delivery) throws Exception;
 }

@@ -57,7 +57,8 @@ final class QueueReplies {
                 report.getExpired(),
                 report.getOldestAgeMs(),
                 isKnown ? report.getObstacle() : report.getFailure().getMessage(),
-                report.getHoldupsList().stream().map(QueueReplies::held).toList());
+                report.getHoldupsList().stream().map(QueueReplies::held).toList(),
+                report.getUnreadableDelays());
     }
 
     private static QueueDescription.Held held(QueuePartitionReport.Unfinished record) {

@@ -147,6 +147,7 @@ class ShareGroupsTest {
         assertThat(tool(consume + 1)).isEqualTo("a1\n");
         assertThat(tool("kafka-share-groups.sh --list --state")).containsPattern("tools +Empty");
         assertThat(tool(groups + "--describe")).containsPattern("START-OFFSET +LAG\ntools +tools +0 +1 +2\n");
+        assertThat(runTool(groups + "--describe").err()).contains("\nShare group 'tools' has no active members.\n");
         assertThat(tool("kafka-consumer-groups.sh --list")).doesNotContain("tools");
 
         assertThat(tool(groups + "--reset-offsets --all-topics --to-earliest --export"))
@@ -238,6 +239,10 @@ class ShareGroupsTest {
     }
 
     private static String tool(String line) {
+        return runTool(line).orFail();
+    }
+
+    private static Shell.Result runTool(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         int status = KafkaTools.run(
@@ -245,7 +250,6 @@ class ShareGroupsTest {
                 Map.of(),
                 ResultStream.to(out),
                 new PrintStream(err, true, StandardCharsets.UTF_8));
-        return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8))
-                .orFail();
+        return new Shell.Result(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 }

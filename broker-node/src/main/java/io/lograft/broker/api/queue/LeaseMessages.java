@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.Holdup;
 import io.lograft.broker.queue.LeasedSpan;
 import io.lograft.broker.queue.OffsetSpan;
@@ -22,6 +23,7 @@ import io.lograft.proto.v1.PartitionSettlements;
 import io.lograft.proto.v1.QueueOffsets;
 import io.lograft.proto.v1.QueuePartitionId;
 import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.proto.v1.WorkerCompany;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -76,6 +78,15 @@ final class LeaseMessages {
                         .setLast(span.last())
                         .build())
                 .toList();
+    }
+
+    static Company company(WorkerCompany company) {
+        return switch (company) {
+            case WORKER_COMPANY_UNSPECIFIED, UNRECOGNIZED -> Company.UNKNOWN;
+            case WORKER_COMPANY_SHARED -> Company.SHARED;
+            case WORKER_COMPANY_DRAINING -> Company.DRAINING;
+            case WORKER_COMPANY_ALONE -> Company.ALONE;
+        };
     }
 
     static Settlement settlement(PartitionSettlements.Span span) {
@@ -156,6 +167,7 @@ final class LeaseMessages {
                 .setExpired(status.expired())
                 .setOldestAgeMs(status.oldestAgeMs())
                 .setObstacle(status.obstacle())
+                .setUnreadableDelays(status.unreadableDelays())
                 .addAllHoldups(
                         report.holdups().stream().map(LeaseMessages::unfinished).toList())
                 .setChangedCount(report.changedCount())

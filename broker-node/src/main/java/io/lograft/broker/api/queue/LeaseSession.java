@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.Demand;
 import io.lograft.broker.queue.OffsetSpan;
 import io.lograft.broker.queue.QueuePolicy;
@@ -58,6 +59,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
     private List<PartitionId> partitions = List.of();
     private LeaseRecordsResponse.Builder next;
     private int credit;
+    private Company company = Company.UNKNOWN;
     private boolean isTaking;
     private long takeCount;
     private int unansweredCount;
@@ -144,7 +146,11 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
         if (request.getCredit() < 0 || (request.getCredit() > 0 && (credit > 0 || isTaking))) {
             throw new IllegalArgumentException("credit is negative, or the credit before it is not answered yet");
         }
-        credit += request.getCredit();
+        if (request.getCredit() > 0) {
+            credit = request.getCredit();
+            // A session that keeps its leases only passes the records on, and does not know where they run.
+            company = start.getKeepLeases() ? Company.UNKNOWN : LeaseMessages.company(request.getCompany());
+        }
         take();
         isReadingPaused = true;
         readOn();
@@ -204,7 +210,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
             return;
         }
         int bytesMax = start.getMaxBytes() <= 0 ? BYTES_DEFAULT : Math.min(start.getMaxBytes(), BYTES_MAX);
-        Demand demand = new Demand(partitions, credit, bytesMax, true, 0);
+        Demand demand = new Demand(partitions, credit, bytesMax, true, 0, company);
         credit = 0;
         unreadCount = 0;
         isTaking = true;
@@ -226,7 +232,7 @@ final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
             }
             taken.addPartitions(leased);
         }
-        next().setTaken(taken);
+        next().setTaken(taken.setWantsIdleWorker(acquired.stream().anyMatch(Acquired::wantsIdleWorker)));
         // A lease that ends later must not be told before its delivery.
         flush();
         if (acquired.isEmpty()) {

@@ -124,7 +124,7 @@ final class LeaderCommands {
                 offset > view.highWatermark() ? -1 : leadership.partition.log().epochAt(offset - 1);
         ByteString state = ByteString.copyFrom(
                 QueueHead.at(offset, epoch, queue.policy().rules()).encode());
-        QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "");
+        QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
         enrol(leadership, () -> replace(leadership, state, status));
     }
 

@@ -108,6 +108,7 @@ final class QueueMessages {
                         .setReady(status.ready())
                         .setLeased(status.leased())
                         .setWaiting(status.waiting())
+                        .setUnreadableDelays(status.unreadableDelays())
                         .setDelayed(status.delayed())
                         .setBehind(status.behind())
                         .setDying(status.dying())
@@ -155,7 +156,8 @@ final class QueueMessages {
                         status.getDead(),
                         status.getExpired(),
                         status.getOldestAgeMs(),
-                        status.getObstacle()),
+                        status.getObstacle(),
+                        status.getUnreadableDelays()),
                 response.getHoldupsList().stream().map(QueueMessages::holdup).toList(),
                 response.getChangedCount());
     }

@@ -18,6 +18,7 @@ final class QueueMetrics {
         MetricFamily oldest = new MetricFamily(Metric.QUEUE_OLDEST_RECORD);
         MetricFamily dead = new MetricFamily(Metric.QUEUE_DEAD_RECORDS);
         MetricFamily expired = new MetricFamily(Metric.QUEUE_EXPIRED_RECORDS);
+        MetricFamily unreadable = new MetricFamily(Metric.QUEUE_UNREADABLE_DELAYS);
         for (Sample sample : samples) {
             String queue = sample.queue();
             String topic = sample.partition().topic();
@@ -32,7 +33,8 @@ final class QueueMetrics {
             oldest.add(status.oldestAgeMs() / 1_000.0, queue, topic, partition);
             dead.add(status.dead(), queue, topic, partition);
             expired.add(status.expired(), queue, topic, partition);
+            unreadable.add(status.unreadableDelays(), queue, topic, partition);
         }
-        return records.text() + oldest.text() + dead.text() + expired.text();
+        return records.text() + oldest.text() + dead.text() + expired.text() + unreadable.text();
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.queue.runtime;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.ScanRules;
 import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.Setting;
@@ -32,11 +33,13 @@ public final class QueueSettings {
 
     QueuePolicy policy(ClusterImage image, String queue) {
         boolean isCommitted = of(image, queue, SettingTable.SHARE_ISOLATION).equals("read_committed");
+        boolean hasDelays = of(image, queue, SettingTable.SHARE_DELAYS);
         return new QueuePolicy(
                 new ScanRules(
                         of(image, queue, SettingTable.SHARE_ORDER).equals("key"),
-                        of(image, queue, SettingTable.SHARE_DELAYS),
-                        isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED),
+                        hasDelays,
+                        isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
+                        hasDelays && image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES),
                 new QueuePolicy.Retries(
                         of(image, queue, SettingTable.SHARE_ATTEMPTS),
                         of(image, queue, SettingTable.SHARE_BACKOFF),

@@ -39,6 +39,7 @@ record UnloadedQueue(QueueStatus last, long atMs, long highWatermark, long nextD
                 last.dead(),
                 last.expired(),
                 last.oldestAgeMs() == 0 ? 0 : last.oldestAgeMs() + time.nowMs() - atMs,
-                last.obstacle());
+                last.obstacle(),
+                last.unreadableDelays());
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.queue.runtime;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Allowance;
+import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.Demand;
 import io.lograft.broker.queue.Grant;
 import io.lograft.broker.queue.QueueTime;
@@ -133,10 +134,12 @@ final class WaitingWorkers {
                         (int) (demand.bytesMax() - bytes),
                         demand.isStrict(),
                         records == 0,
-                        Math.max(0, waits.size() - 1) + told.size());
+                        Math.max(0, waits.size() - 1) + told.size(),
+                        demand.company());
                 Grant grant = loaded.core.acquire(wait.worker, allowance, time);
-                if (grant.spans().isEmpty()) {
-                    noteEmpty(id, loaded, records == 0);
+                if (grant.spans().isEmpty() && !grant.wantsIdleWorker()) {
+                    boolean takesAny = demand.company() == Company.UNKNOWN || demand.company() == Company.SHARED;
+                    noteEmpty(id, loaded, records == 0 && takesAny);
                     continue;
                 }
                 Acquired acquired = new Acquired(
@@ -145,7 +148,8 @@ final class WaitingWorkers {
                         "",
                         grant.batches(),
                         grant.spans(),
-                        queue.policy().leaseMs());
+                        queue.policy().leaseMs(),
+                        grant.wantsIdleWorker());
                 answer.add(acquired);
                 loaded.countSent(acquired.sizeBytes());
                 records = grant.isSuspect() ? Integer.MAX_VALUE : records + acquired.recordCount();

@@ -81,6 +81,8 @@ public enum Invariant {
     NOTHING_HELD_UP,
     /** A dead record has one dead letter, with its key, value and headers. */
     ONE_DEAD_LETTER,
+    /** After a worker was lost with a record, the record's last attempt goes to no worker that runs others. */
+    LAST_ATTEMPT_ALONE,
     /** At rest no record of a queue is open. */
     NOTHING_OPEN,
 

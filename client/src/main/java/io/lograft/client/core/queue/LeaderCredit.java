@@ -57,6 +57,16 @@ final class LeaderCredit {
         return grants;
     }
 
+    /** Gives one place to a leader that has no credit. */
+    void grantOne(int leader) {
+        accounts.get(leader).credit = 1;
+        outstanding++;
+    }
+
+    boolean knows(int leader) {
+        return accounts.containsKey(leader);
+    }
+
     void answered(int leader, boolean hasWork) {
         Account account = takeBack(leader);
         account.hasWork = hasWork;

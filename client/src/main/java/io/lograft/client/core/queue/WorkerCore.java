@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  *   <li>A key's records begin one at a time. If one is not acknowledged, the later ones go back untried.
  *   <li>A record that has not begun soon after its arrival goes back untried, so that another worker can have it.
  *   <li>Settlements wait a moment for more, unless the worker has nothing else to do.
+ *   <li>A record that may kill its worker runs with nothing beside it. See {@link LoneAttempts}.
  * </ul>
  */
 public final class WorkerCore<R extends HeldRecord> {
@@ -37,6 +38,7 @@ public final class WorkerCore<R extends HeldRecord> {
     private final HeldRecords<R> held = new HeldRecords<>();
     private final SettlementOutbox<R> outbox = new SettlementOutbox<>(held);
     private final LeaderCredit credit = new LeaderCredit();
+    private final LoneAttempts lone = new LoneAttempts();
     private final Prefetch prefetch;
     private final int recordsMax;
     private List<WorkerEffect<R>> effects = new ArrayList<>();
@@ -146,6 +148,7 @@ public final class WorkerCore<R extends HeldRecord> {
         leaders.keySet().forEach(partition -> abandon(partition, why, nowMs));
         leaders = Map.of();
         credit.assign(List.of());
+        lone.forget(lone.leader());
     }
 
     private void abandon(PartitionId partition, Failure why, long nowMs) {
@@ -171,21 +174,33 @@ public final class WorkerCore<R extends HeldRecord> {
                 .map(ClusterView.Partition::leader)
                 .filter(leader -> leader >= 0)
                 .collect(Collectors.toCollection(TreeSet::new)));
+        if (!credit.knows(lone.leader())) {
+            lone.forget(lone.leader());
+        }
     }
+
+    /**
+     * What a leader's answer says besides its records.
+     *
+     * @param hasFailed true if a partition could not be served
+     * @param wantsIdleWorker true if a record waits for a worker that runs nothing beside it
+     */
+    public record Remarks(boolean hasFailed, boolean wantsIdleWorker) {}
 
     /**
      * A leader has answered its credit.
      *
      * @param unusable leased records that the shell could not read
-     * @param hasFailed true if a partition could not be served
      */
-    public void taken(int leader, List<R> records, List<R> unusable, boolean hasFailed, long nowMs) {
+    public void taken(int leader, List<R> records, List<R> unusable, Remarks remarks, long nowMs) {
         records.forEach(record -> arrived(leader, record, isStopping, nowMs));
         unusable.forEach(record -> arrived(leader, record, true, nowMs));
-        if (records.isEmpty() && (hasFailed || !unusable.isEmpty())) {
+        boolean wantsIdleWorker = remarks.wantsIdleWorker() && credit.knows(leader);
+        lone.answered(leader, !records.isEmpty(), wantsIdleWorker, nowMs);
+        if (records.isEmpty() && !wantsIdleWorker && (remarks.hasFailed() || !unusable.isEmpty())) {
             credit.failed(leader, nowMs);
         } else {
-            credit.answered(leader, !records.isEmpty());
+            credit.answered(leader, !records.isEmpty() || wantsIdleWorker);
         }
     }
 
@@ -257,6 +272,7 @@ public final class WorkerCore<R extends HeldRecord> {
     /** The session with a leader has ended, which has released its leases there. */
     public void disconnected(int leader, long nowMs) {
         credit.failed(leader, nowMs);
+        lone.forget(leader);
         leaders.forEach((partition, led) -> {
             if (led.leader() == leader) {
                 outbox.startOverLater(partition, nowMs);
@@ -269,7 +285,8 @@ public final class WorkerCore<R extends HeldRecord> {
     public boolean needsPoll(long nowMs) {
         return !effects.isEmpty()
                 || (lingering > 0 && (!isFlushTimed || isFlushDue(nowMs)))
-                || (free(nowMs) > 0 && credit.hasTaker(nowMs));
+                || (free(nowMs) > 0 && credit.hasTaker(nowMs))
+                || (lone.isMakingRoom() && lone.due(standing(), nowMs) != null);
     }
 
     /** Returns all that is to be done now. A leader's settlements come before its credit. */
@@ -278,17 +295,37 @@ public final class WorkerCore<R extends HeldRecord> {
             sweepMs = nowMs + SWEEP_MS;
             held.all().forEach(record -> sweep(record, nowMs));
         }
-        Map<Integer, Integer> grants = credit.grant(free(nowMs), nowMs);
+        List<WorkerEffect<R>> grants = grants(nowMs);
         if (lingering == 0 || isFlushDue(nowMs) || !grants.isEmpty()) {
             outbox.flush(leaders, nowMs, effects);
             lingering = 0;
             flushMs = Long.MAX_VALUE;
         }
         isFlushTimed = lingering > 0;
-        grants.forEach((leader, records) -> effects.add(new WorkerEffect.Grant<>(leader, records)));
+        effects.addAll(grants);
         List<WorkerEffect<R>> due = effects;
         effects = new ArrayList<>();
         return due;
+    }
+
+    private List<WorkerEffect<R>> grants(long nowMs) {
+        List<WorkerEffect<R>> grants = new ArrayList<>();
+        lone.follow(standing(), nowMs);
+        WorkerEffect.Company company = lone.due(standing(), nowMs);
+        if (company != null) {
+            lone.ask(company, nowMs);
+            credit.grantOne(lone.leader());
+            grants.add(new WorkerEffect.Grant<>(lone.leader(), 1, company));
+        }
+        credit.grant(free(nowMs), nowMs)
+                .forEach((leader, records) ->
+                        grants.add(new WorkerEffect.Grant<>(leader, records, WorkerEffect.Company.SHARED)));
+        return grants;
+    }
+
+    private LoneAttempts.Standing standing() {
+        boolean isIdle = held.runningCount() + held.unbegunCount() + credit.outstanding() == 0;
+        return new LoneAttempts.Standing(isIdle, outbox.isConfirmed(), wanted > 0 && !isStopping);
     }
 
     private void sweep(R record, long nowMs) {
@@ -310,7 +347,7 @@ public final class WorkerCore<R extends HeldRecord> {
 
     /** Records that wait for their key fill no place of the application, so they count only against the prefetch. */
     private int free(long nowMs) {
-        if (isStopping) {
+        if (isStopping || lone.isMakingRoom()) {
             return 0;
         }
         int ahead = held.unbegunBytes() < PREFETCH_BYTES_MAX ? prefetch.records(nowMs) : 0;
@@ -323,7 +360,10 @@ public final class WorkerCore<R extends HeldRecord> {
 
     /** {@link Long#MAX_VALUE} if only an event can give it something to do. */
     public long nextPollMs(long nowMs) {
-        boolean isBusy = held.runningCount() + held.unbegunCount() > 0 || outbox.hasWaiting() || credit.hasPause(nowMs);
+        boolean isBusy = held.runningCount() + held.unbegunCount() > 0
+                || outbox.hasWaiting()
+                || credit.hasPause(nowMs)
+                || lone.isMakingRoom();
         return Math.min(flushMs, isBusy ? sweepMs : Long.MAX_VALUE);
     }
 
@@ -333,7 +373,8 @@ public final class WorkerCore<R extends HeldRecord> {
 
     /** True while a leader has credit, or would get some. */
     public boolean isAsking(long nowMs) {
-        return credit.outstanding() > 0 || (!isStopping && credit.hasTaker(nowMs));
+        return credit.outstanding() > 0
+                || (!isStopping && (lone.isMakingRoom() ? standing().isIdle() : credit.hasTaker(nowMs)));
     }
 
     /** True if the leaders have answered all settlements. */

@@ -8,7 +8,14 @@ import java.util.List;
 public sealed interface WorkerEffect<R> {
 
     /** Asks a leader for up to this many records. */
-    record Grant<R>(int leader, int records) implements WorkerEffect<R> {}
+    record Grant<R>(int leader, int records, Company company) implements WorkerEffect<R> {}
+
+    /** What runs beside the records of a grant. The protocol's {@code WorkerCompany} explains the values. */
+    enum Company {
+        SHARED,
+        DRAINING,
+        ALONE
+    }
 
     /** Sends settlements. The leader first takes up the leases in {@code reclaim}. */
     record Settle<R>(int leader, long number, PartitionId partition, List<OffsetRun> reclaim, List<Said> spans)

@@ -8,6 +8,7 @@ import io.lograft.proto.v1.PartitionSettlements;
 import io.lograft.proto.v1.QueueOffsets;
 import io.lograft.proto.v1.QueuePartitionId;
 import io.lograft.proto.v1.SettleAction;
+import io.lograft.proto.v1.WorkerCompany;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 
@@ -60,5 +61,13 @@ public final class QueueWire {
             span.setPauseMs(verdict.pauseMs());
         }
         return span.build();
+    }
+
+    static WorkerCompany message(WorkerEffect.Company company) {
+        return switch (company) {
+            case SHARED -> WorkerCompany.WORKER_COMPANY_SHARED;
+            case DRAINING -> WorkerCompany.WORKER_COMPANY_DRAINING;
+            case ALONE -> WorkerCompany.WORKER_COMPANY_ALONE;
+        };
     }
 }

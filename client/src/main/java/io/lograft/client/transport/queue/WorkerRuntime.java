@@ -280,7 +280,9 @@ public final class WorkerRuntime {
                 core.settled(settled.getNumber(), why, QueueWire.runs(settled.getLostList()), nowMs);
             }
             if (response.hasTaken()) {
-                core.taken(leader, records, unusable, hasFailed, nowMs);
+                WorkerCore.Remarks remarks =
+                        new WorkerCore.Remarks(hasFailed, response.getTaken().getWantsIdleWorker());
+                core.taken(leader, records, unusable, remarks, nowMs);
             }
             if (response.getHasWork()) {
                 core.hasWork(leader);
@@ -347,7 +349,7 @@ public final class WorkerRuntime {
             } else if (effect instanceof WorkerEffect.Settle<LeasedRecord> settle) {
                 streams.next(settle.leader()).addSettlements(QueueWire.message(settle));
             } else if (effect instanceof WorkerEffect.Grant<LeasedRecord> grant) {
-                streams.next(grant.leader()).setCredit(grant.records());
+                streams.next(grant.leader()).setCredit(grant.records()).setCompany(QueueWire.message(grant.company()));
             }
         }
         streams.flush();

@@ -19,6 +19,8 @@ class WorkerCoreTest {
     private static final PartitionId THIRD = new PartitionId(TOPIC, 2);
     private static final LeaseTerms TERMS = new LeaseTerms(3_000, true, -1);
     private static final WorkerVerdict RETRY = new WorkerVerdict(WorkerVerdict.Kind.RETRY, WorkerVerdict.BY_QUEUE, "");
+    private static final WorkerCore.Remarks NO_REMARKS = new WorkerCore.Remarks(false, false);
+    private static final WorkerCore.Remarks WANTS_IDLE = new WorkerCore.Remarks(false, true);
 
     private final WorkerCore<HeldRecord> core = new WorkerCore<>(500);
     private long nowMs = 1_000;
@@ -36,7 +38,7 @@ class WorkerCoreTest {
         for (int leader = 1; leader <= 3; leader++) {
             assertThat(poll()).containsExactly("grant 1 to " + leader);
             assertThat(poll()).isEmpty();
-            core.taken(leader, List.of(), List.of(), false, nowMs);
+            core.taken(leader, List.of(), List.of(), NO_REMARKS, nowMs);
         }
         assertThat(poll()).isEmpty();
         core.hasWork(2);
@@ -46,10 +48,67 @@ class WorkerCoreTest {
     }
 
     @Test
+    void aLoneAttemptWaitsForAllLeadersRecordsAndGetsNothingBesideIt() {
+        core.assign(Map.of(FIRST, ledBy(1), SECOND, ledBy(2)), nowMs);
+        core.want(8);
+        assertThat(poll()).containsExactly("grant 4 to 1", "grant 4 to 2");
+        core.taken(2, List.of(), List.of(), WANTS_IDLE, nowMs);
+        assertThat(poll()).isEmpty();
+        arrive("a");
+        HeldRecord neighbour = next();
+        assertThat(poll()).isEmpty();
+
+        core.settle(neighbour, WorkerVerdict.ACK, nowMs);
+        assertThat(poll()).containsExactly("to 1: ACK 0-0");
+        core.settled(lastNumber, null, List.of(), nowMs);
+        assertThat(poll()).containsExactly("0 stored", "grant 1 to 2 ALONE");
+        core.taken(2, List.of(new HeldRecord(SECOND, 7, null, 10, TERMS)), List.of(), NO_REMARKS, nowMs);
+        HeldRecord lone = next();
+        nowMs += 2 * LoneAttempts.ASK_AGAIN_MS;
+        assertThat(poll()).isEmpty();
+
+        core.settle(lone, WorkerVerdict.ACK, nowMs);
+        assertThat(poll()).containsExactly("to 2: ACK 7-7");
+        core.settled(lastNumber, null, List.of(), nowMs);
+        assertThat(poll()).containsExactly("7 stored", "grant 1 to 2 ALONE");
+        core.taken(2, List.of(), List.of(), NO_REMARKS, nowMs);
+        assertThat(poll()).containsExactly("grant 8 to 1");
+    }
+
+    @Test
+    void aWorkerWithALongJobGoesOnOnceAnotherHasTakenTheLoneAttempt() {
+        arrive("a");
+        next();
+        core.want(3);
+        poll();
+        core.taken(1, List.of(), List.of(), WANTS_IDLE, nowMs);
+        assertThat(poll()).isEmpty();
+
+        nowMs += LoneAttempts.ASK_AGAIN_MS;
+        assertThat(poll()).containsExactly("grant 1 to 1 DRAINING");
+        core.taken(1, List.of(), List.of(), NO_REMARKS, nowMs);
+        core.hasWork(1);
+
+        assertThat(poll()).containsExactly("grant 3 to 1");
+    }
+
+    @Test
+    void aLeaderThatIsGoneKeepsNoWorkerWaitingForItsLoneAttempt() {
+        core.want(1);
+        poll();
+        core.taken(1, List.of(), List.of(), WANTS_IDLE, nowMs);
+        assertThat(poll()).containsExactly("grant 1 to 1 ALONE");
+
+        core.assign(Map.of(FIRST, ledBy(2)), nowMs);
+
+        assertThat(poll()).containsExactly("grant 1 to 2");
+    }
+
+    @Test
     void aLeaderThatFailsIsLeftAloneForAWhile() {
         core.want(1);
         poll();
-        core.taken(1, List.of(), List.of(), true, nowMs);
+        core.taken(1, List.of(), List.of(), new WorkerCore.Remarks(true, false), nowMs);
 
         assertThat(poll()).isEmpty();
         assertThat(core.nextPollMs(nowMs)).isLessThan(nowMs + 100);
@@ -216,7 +275,7 @@ class WorkerCoreTest {
                 .mapToObj(at -> new HeldRecord(
                         FIRST, at, ByteBuffer.wrap(keys[at].getBytes(StandardCharsets.UTF_8)), 10, TERMS))
                 .toList();
-        core.taken(1, records, List.of(), false, nowMs);
+        core.taken(1, records, List.of(), NO_REMARKS, nowMs);
     }
 
     private HeldRecord next() {
@@ -229,7 +288,8 @@ class WorkerCoreTest {
 
     private String text(WorkerEffect<HeldRecord> effect) {
         if (effect instanceof WorkerEffect.Grant<HeldRecord> grant) {
-            return "grant " + grant.records() + " to " + grant.leader();
+            return "grant " + grant.records() + " to " + grant.leader()
+                    + (grant.company() == WorkerEffect.Company.SHARED ? "" : " " + grant.company());
         }
         if (effect instanceof WorkerEffect.Ended<HeldRecord> ended) {
             return ended.record().offset() + " "

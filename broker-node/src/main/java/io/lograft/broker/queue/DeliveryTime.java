@@ -1,0 +1,85 @@
+package io.lograft.broker.queue;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the value of the header {@code lograft-deliver-at}. A number has the unit in which it is a date from 2001 to 2286,
+ * and is otherwise milliseconds. Leaders of different versions must agree on what is a time, so a new form needs a new
+ * {@link ScanRules rule}. Pure.
+ *
+ * @param dueMs since the Unix epoch; 0 for no delay
+ * @param isUnreadable true if the value is meant as a time, but is none
+ */
+record DeliveryTime(long dueMs, boolean isUnreadable) {
+    static final DeliveryTime NONE = new DeliveryTime(0, false);
+
+    private static final DeliveryTime UNREADABLE = new DeliveryTime(0, true);
+    private static final int BYTES_MAX = 64;
+    private static final int DIGITS_MAX = 18;
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,19}(\\.[0-9]*)?([eE]\\+?[0-9]{1,2})?");
+    private static final Pattern QUOTED = Pattern.compile("\".*\"|'.*'");
+
+    /** As brokers of 0.3.0 read it: only whole milliseconds. */
+    static DeliveryTime ofDigits(byte[] value) {
+        if (value == null || value.length == 0) {
+            return NONE;
+        }
+        long number = 0;
+        for (byte digit : value) {
+            if (digit < '0' || digit > '9' || value.length > DIGITS_MAX) {
+                return UNREADABLE;
+            }
+            number = number * 10 + (digit - '0');
+        }
+        return new DeliveryTime(number, false);
+    }
+
+    static DeliveryTime ofAnyForm(byte[] value) {
+        DeliveryTime plain = ofDigits(value);
+        if (!plain.isUnreadable) {
+            return plain.dueMs == 0 ? NONE : ofNumber((double) plain.dueMs);
+        }
+        if (value.length == Long.BYTES && value[0] == 0) {
+            return ofNumber((double) ByteBuffer.wrap(value).getLong());
+        }
+        if (value.length > BYTES_MAX) {
+            return UNREADABLE;
+        }
+        String text = new String(value, StandardCharsets.UTF_8).strip();
+        text = QUOTED.matcher(text).matches() ? text.substring(1, text.length() - 1) : text;
+        return NUMBER.matcher(text).matches() ? ofNumber(Double.parseDouble(text)) : ofDate(text);
+    }
+
+    /** A small number is probably a duration, which has no start here. */
+    private static DeliveryTime ofNumber(double number) {
+        if (number < 1e9 || number >= 1e19) {
+            return number == 0 ? NONE : UNREADABLE;
+        }
+        double ms = number;
+        if (number < 1e10) {
+            ms = number * 1e3;
+        } else if (number >= 1e18) {
+            ms = number / 1e6;
+        } else if (number >= 1e15 && number < 1e16) {
+            ms = number / 1e3;
+        }
+        return new DeliveryTime((long) Math.ceil(ms), false);
+    }
+
+    /** A date without an offset is refused, because the producer's time zone is not known. */
+    private static DeliveryTime ofDate(String text) {
+        try {
+            long ms = OffsetDateTime.parse(text.replace(' ', 'T'))
+                    .toInstant()
+                    .plusNanos(999_999)
+                    .toEpochMilli();
+            return new DeliveryTime(Math.max(0, ms), false);
+        } catch (DateTimeException | ArithmeticException noDate) {
+            return UNREADABLE;
+        }
+    }
+}
