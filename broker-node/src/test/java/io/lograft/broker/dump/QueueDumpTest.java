@@ -8,6 +8,7 @@ import io.lograft.broker.queue.ScanRules;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueHeadValue;
+import io.lograft.proto.v1.QueueLetterPosition;
 import io.lograft.proto.v1.QueueLogKey;
 import io.lograft.proto.v1.QueueTopicValue;
 import io.lograft.record.BatchBuilder;
@@ -89,5 +90,22 @@ final class QueueDumpTest {
         batch.append(0, new byte[] {-1}, new byte[0]);
 
         assertThat(dumped()).hasSize(4).allMatch(record -> record.contains("not a record of the queue log"));
+    }
+
+    @Test
+    void thePositionOfARedriveIsDecoded() throws IOException {
+        add(
+                QueueLogKey.newBuilder()
+                        .setQueue("billing")
+                        .setLettersTopicId(TOPIC_ID)
+                        .build(),
+                QueueLetterPosition.newBuilder()
+                        .setTopicId(TOPIC_ID)
+                        .setLeaderEpoch(4)
+                        .setOffset(17)
+                        .build()
+                        .toByteArray());
+
+        assertThat(String.join("", dumped())).contains("\"type\":\"redrive\"", "\"leaderEpoch\":4,\"offset\":17");
     }
 }

@@ -6,10 +6,12 @@ import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.QueueDescription.Held;
 import io.lograft.client.queue.QueueDescription.Progress;
 import io.lograft.client.queue.QueueDescription.Worker;
+import io.lograft.client.queue.QueueKeys;
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,23 @@ class QueueFindingsTest {
         return QueueFindings.of(queue, NOW_MS).stream()
                 .map(finding -> finding.what() + " -> " + finding.next())
                 .toList();
+    }
+
+    @Test
+    void aDeadLetterTopicThatKeepsTooLittleIsNamedWithTheCommandThatFixesIt() {
+        QueueDescription queue = new QueueDescription(
+                "q",
+                "",
+                1,
+                new TreeMap<>(Map.of(QueueKeys.DEAD_LETTER_TOPIC, "dead")),
+                List.of("orders"),
+                ONE_WORKER,
+                List.of(),
+                new TreeMap<>(Map.of("retention.ms", "-1", "remote.storage.enable", "true")));
+
+        assertThat(findings(queue))
+                .containsExactly("has a dead-letter topic, dead, that keeps less than its topics do"
+                        + " -> lograft topic alter dead -c remote.storage.enable=true -c retention.ms=-1");
     }
 
     @Test

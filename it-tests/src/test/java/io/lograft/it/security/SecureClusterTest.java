@@ -54,6 +54,9 @@ class SecureClusterTest {
     class Revoking extends RevocationCases {}
 
     @Nested
+    class DeadLetterTopics extends DeadLetterCases {}
+
+    @Nested
     class NamedProducers extends ProducerNameCases {}
 
     @Nested
