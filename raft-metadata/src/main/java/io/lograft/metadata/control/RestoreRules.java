@@ -1,6 +1,7 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -8,6 +9,7 @@ import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
@@ -65,7 +67,35 @@ public final class RestoreRules {
                     "another topic has the name " + wanted + " now; restore the deleted one under a free name with:"
                             + " lograft topic restore " + name + " --as NEW");
         }
-        return create(image, deleted, wanted, step.placementSeed());
+        Decision created = create(image, deleted, wanted, step.placementSeed());
+        return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                ? created
+                : new Decision(
+                        created.records().stream()
+                                .map(record ->
+                                        record instanceof PartitionRecord partition ? unplaced(partition) : record)
+                                .toList(),
+                        created.reply());
+    }
+
+    /**
+     * A broker that has missed the deletion still has its log, with records that the restore has given up. It deletes a
+     * log for which the metadata name no directory.
+     */
+    private static PartitionRecord unplaced(PartitionRecord restored) {
+        return new PartitionRecord(
+                restored.id(),
+                restored.replicas().stream()
+                        .map(replica -> new ReplicaAssignment(replica.broker(), DirectoryId.UNASSIGNED))
+                        .toList(),
+                restored.isr(),
+                List.of(),
+                List.of(),
+                restored.leader(),
+                restored.leaderEpoch(),
+                restored.partitionEpoch(),
+                restored.lastUncleanEpoch(),
+                Optional.empty());
     }
 
     /** With fewer brokers than the topic had replicas, it gets one on each. */
