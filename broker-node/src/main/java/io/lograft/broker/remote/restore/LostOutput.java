@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
@@ -16,7 +17,10 @@ import java.util.Optional;
  *
  * @param image from before the restore
  */
-record LostOutput(ClusterImage image, TopicId topic, String topicName) {
+record LostOutput(ClusterImage image, TopicId topic, String topicName, long wallMs) {
+    /** For so long after a deletion, the backups may lack the last offsets that were committed before it. */
+    private static final long BACKUP_LAG_MS = 60_000;
+
     List<GroupAtRisk> ofGroups(SavedProgress groups) {
         return among(
                 groups,
@@ -42,13 +46,15 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName) {
         List<GroupAtRisk> atRisk = new ArrayList<>();
         for (SavedStage stage : progress.stages()) {
             List<SavedOffset> present = offsets.getOrDefault(stage.group(), List.of());
-            if (!stage.outputs().contains(topic) || present.isEmpty()) {
+            if (!stage.outputs().contains(topic) || (present.isEmpty() && areBackupsCurrent())) {
                 continue;
             }
             Optional<List<SavedOffset>> agreed = stage.newestCovered(
                             topic::equals, id -> image.remote().log(id).extent().endOffset())
+                    // A repeated call sees the uploads and the checkpoints since the restore, which prove nothing.
+                    .filter(checkpoint -> image.topic(topic).isEmpty())
                     .map(checkpoint -> stage.backTo(checkpoint, present));
-            if (!agreed.equals(Optional.of(present))) {
+            if (!agreed.equals(Optional.of(present)) || !areBackupsCurrent()) {
                 GroupAtRisk.Builder group = kind.toBuilder().setName(stage.group());
                 agreed.orElse(List.of())
                         .forEach(offset -> group.addRewindToBuilder()
@@ -61,5 +67,10 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName) {
             }
         }
         return atRisk;
+    }
+
+    private boolean areBackupsCurrent() {
+        DeletedTopicRecord deleted = image.remote().deletedTopics().get(topic);
+        return deleted != null && deleted.deletedMs() > 0 && wallMs - deleted.deletedMs() >= BACKUP_LAG_MS;
     }
 }

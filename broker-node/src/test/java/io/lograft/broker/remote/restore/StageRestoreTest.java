@@ -183,4 +183,42 @@ final class StageRestoreTest {
                 .containsExactly(
                         RewindOffset.newBuilder().setTopic("input").setOffset(2).build());
     }
+
+    @Test
+    void aRestoreRightAfterTheDeletionNamesItThoughItsBackupShowsNoRisk() {
+        work(2);
+        broker.write(2);
+        broker.deleteTopic();
+
+        assertThat(restoreOutput().getGroupsAtRisk(0).getRewindToList())
+                .containsExactly(
+                        RewindOffset.newBuilder().setTopic("input").setOffset(2).build());
+    }
+
+    @Test
+    void aRestoreLongAfterTheDeletionLeavesItOutIfItsOutputIsWhole() {
+        work(2);
+        broker.deleteTopic();
+        broker.pass(3_000);
+        broker.clockAheadMs = 60_000;
+
+        assertThat(restoreOutput().getGroupsAtRiskList()).isEmpty();
+    }
+
+    @Test
+    void aRepeatedRestoreNamesItWithoutOffsets() {
+        work(2);
+        broker.deleteTopic();
+        restoreOutput();
+
+        assertThat(restoreOutput().getGroupsAtRiskList())
+                .singleElement()
+                .satisfies(group -> assertThat(group.getRewindToList()).isEmpty());
+    }
+
+    private RestoreTopicResponse restoreOutput() {
+        return RestoreRig.outcome(
+                broker,
+                new TopicRestore(RestoreRig.context(broker)).restore("orders", Optional.of(ORDERS.topic()), ""));
+    }
 }
