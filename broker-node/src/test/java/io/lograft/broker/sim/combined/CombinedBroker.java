@@ -1,6 +1,11 @@
 package io.lograft.broker.sim.combined;
 
 import io.grpc.BindableService;
+import io.lograft.broker.api.group.GroupServiceApi;
+import io.lograft.broker.api.queue.CommittedRedrives;
+import io.lograft.broker.api.queue.QueueFacts;
+import io.lograft.broker.api.queue.QueueRedrives;
+import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.cluster.BlockProducerIds;
@@ -13,8 +18,11 @@ import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.share.ShareGroup;
+import io.lograft.broker.queue.redrive.RedriveCursor;
+import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.broker.queue.runtime.RedriveSteps;
 import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
@@ -22,13 +30,20 @@ import io.lograft.broker.remote.runtime.Uploads;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.DeadLetterGuard;
+import io.lograft.broker.service.DeadLetterTopics;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.QueueNames;
+import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.ShareGroups;
+import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.TransactionCoordination;
 import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.service.read.ReadStart;
@@ -41,6 +56,9 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.record.SentSequences;
@@ -77,9 +95,10 @@ final class CombinedBroker {
     private final TransactionCoordinators transactionCoordinators;
     private final TransactionCoordination transactions;
     private final QueueLeaders queues;
+    private final BrokerRestores restores;
 
-    CombinedBroker(CombinedRun run, SimProcess process) {
-        this.run = run;
+    CombinedBroker(CombinedCluster cluster, SimProcess process) {
+        this.run = cluster.run();
         this.process = process;
         member = process.member();
         session = member.session();
@@ -99,6 +118,8 @@ final class CombinedBroker {
         transactions = new TransactionCoordination(
                 transactionCoordinators, groupCoordinators, member.registry(), producerIds::next, session::image);
         queues = queueLeaders();
+        restores = new BrokerRestores(cluster, this, groupCoordinators, remoteLoop);
+        run.mistake().watchReplicas(run.world(), process);
     }
 
     private RemoteReads startRemoteStorage() {
@@ -119,12 +140,13 @@ final class CombinedBroker {
         GroupCoordinators made = new GroupCoordinators(
                 loops,
                 member.clocks()::isSound,
-                session::image,
+                () -> run.mistake().forGroups(session.image()),
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> kind == GroupKind.SHARE ? new ShareGroup(groupId) : new ClassicGroup(groupId),
                 (user, topic) -> true);
         member.registry().watch(made);
-        session.addListener(made::imageChanged);
+        session.addListener((before, now, records) ->
+                made.imageChanged(before, run.mistake().forGroups(now), records));
         return made;
     }
 
@@ -154,7 +176,7 @@ final class CombinedBroker {
                         member.peers()::channelTo,
                         topic(InternalTopic.QUEUES),
                         QueueNames.of(groups, topic(InternalTopic.OFFSETS)),
-                        (queue, added) -> CompletableFuture.completedFuture(null)),
+                        deadLetterTopics()::topicAdded),
                 new QueueLeaders.Local(intakes, reader, offsets, loops, QUEUE_BYTES),
                 new QueueSettings(setting -> Optional.empty()));
         session.addListener(made::imageChanged);
@@ -193,8 +215,51 @@ final class CombinedBroker {
                         : command);
     }
 
+    /** A restore reaches the coordinators through the clients' services. */
     List<BindableService> services() {
-        return List.of(transactionCoordinators.peerService(), queues.peerService());
+        ClusterState state = new OwnState(process.brokerId(), session);
+        return List.of(
+                transactionCoordinators.peerService(),
+                queues.peerService(),
+                new GroupServiceApi(groupCoordinators, groups, state, facts),
+                new QueueServiceApi(
+                        shareGroups(),
+                        new QueueFacts(state, settings()),
+                        this::submit,
+                        new DeadLetterGuard(deadLetterTopics(), queues),
+                        new QueueRedrives(queues, barrier, redriveGroup()),
+                        loops));
+    }
+
+    private SettingSources settings() {
+        return new SettingSources(process.brokerId(), Map.of());
+    }
+
+    private DeadLetterTopics deadLetterTopics() {
+        return new DeadLetterTopics(
+                session::image, settings(), new TopicChanges(this::submit, TopicDefaults.STANDARD, session::image));
+    }
+
+    private record OwnState(BrokerId self, BrokerSession session) implements ClusterState {
+        @Override
+        public ClusterImage image() {
+            return session.image();
+        }
+
+        @Override
+        public Optional<BrokerId> controller() {
+            return session.controller();
+        }
+
+        @Override
+        public List<BrokerId> voters() {
+            return configuredVoters();
+        }
+
+        @Override
+        public List<BrokerId> configuredVoters() {
+            return List.of(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+        }
     }
 
     // ---- what clients ask
@@ -223,6 +288,21 @@ final class CombinedBroker {
         return Fetched.by(reader, partition, start, process::serve);
     }
 
+    /** The partition's end, as a client would be told it. */
+    CompletableFuture<OffsetFinding> end(PartitionId partition) {
+        return offsets.find(new OffsetQuestion(partition, -1, new OffsetQuestion.Position.Latest()));
+    }
+
+    /** One call of a redrive. */
+    CompletableFuture<RedriveOutcome> redrive(String queue, TopicImage letters, Optional<RedriveCursor> resume) {
+        RedriveSteps steps = run.mistake().forRedrives(queues.redriveSteps(queue, barrier, redriveGroup()));
+        return queues.redrive(queue, letters, resume, steps);
+    }
+
+    private CommittedRedrives redriveGroup() {
+        return new CommittedRedrives(groups, member.peers()::channelTo);
+    }
+
     /** Empty while there is no controller. */
     CompletableFuture<Optional<Long>> producerId() {
         return producerIds.next().handle((id, failure) -> Optional.ofNullable(id));
@@ -242,6 +322,10 @@ final class CombinedBroker {
 
     ShareGroups shareGroups() {
         return new ShareGroups(groups, queues);
+    }
+
+    BrokerRestores restores() {
+        return restores;
     }
 
     SimProcess process() {

@@ -1,8 +1,10 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.broker.sim.SimClientLink;
+import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.transaction.TransactionalWrite;
 import io.lograft.model.InternalTopic;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One client's connections to a cluster. Each request is sent once, and its answer is empty if the client has waited in
@@ -26,6 +29,7 @@ final class CombinedClient {
     private final CombinedCluster cluster;
     private final SimWorld world;
     private final Map<PartitionId, SimClientLink> links = new HashMap<>();
+    private int operatedBroker = 1;
 
     /** What a broker does with a request. */
     interface Request<R> {
@@ -58,6 +62,44 @@ final class CombinedClient {
                     }));
             cluster.after(world.between(50, 200), () -> answer.accept(Optional.empty()));
         }
+    }
+
+    /** An operator's long call to any broker. Its answer is empty if it is refused, or if that broker dies. */
+    <R> void operate(Function<CombinedBroker, CompletableFuture<R>> call, Consumer<Optional<R>> answer) {
+        CombinedBroker broker = cluster.anyBroker().orElse(null);
+        if (broker == null) {
+            cluster.after(0, () -> answer.accept(Optional.empty()));
+            return;
+        }
+        operatedBroker = broker.process().id();
+        CompletableFuture<R> outcome =
+                CompletableFuture.completedFuture(broker).thenComposeAsync(call, broker.process()::serve);
+        await(broker.process(), outcome, answer);
+    }
+
+    private <R> void await(SimProcess process, CompletableFuture<R> outcome, Consumer<Optional<R>> answer) {
+        cluster.after(world.between(1, 50), () -> {
+            if (!process.isAlive()) {
+                answer.accept(Optional.empty());
+            } else if (!outcome.isDone()) {
+                await(process, outcome, answer);
+            } else if (outcome.isCompletedExceptionally()) {
+                Throwable failure = outcome.exceptionNow();
+                RestoreException refusal = RestoreException.of(failure)
+                        .orElseThrow(() -> new IllegalStateException("an operator's call has failed", failure));
+                world.trace(() -> "the operator is told: " + refusal.getMessage());
+                answer.accept(Optional.empty());
+            } else {
+                world.trace(() -> "the operator is told: "
+                        + outcome.resultNow().toString().replaceAll("\\s+", " "));
+                answer.accept(Optional.of(outcome.resultNow()));
+            }
+        });
+    }
+
+    /** The broker of the last {@link #operate}. */
+    int operatedBroker() {
+        return operatedBroker;
     }
 
     void disconnect() {

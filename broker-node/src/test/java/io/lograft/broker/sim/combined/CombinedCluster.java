@@ -10,8 +10,10 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +27,9 @@ final class CombinedCluster implements SimTenant {
     private final SimWorld world;
     private final int number;
     private final Map<Integer, CombinedBroker> brokers = new HashMap<>();
+    /** The metadata's index at which each topic was last created or restored. */
+    private final Map<TopicId, Long> createdAt = new HashMap<>();
+
     private final SimCluster sim;
 
     /** {@code number} is 1 for the first cluster of the run. */
@@ -42,7 +47,7 @@ final class CombinedCluster implements SimTenant {
 
     @Override
     public List<BindableService> start(SimProcess process) {
-        CombinedBroker broker = new CombinedBroker(run, process);
+        CombinedBroker broker = new CombinedBroker(this, process);
         brokers.put(process.id(), broker);
         List<BindableService> services = new ArrayList<>(broker.services());
         run.parts().forEach(part -> services.addAll(part.wire(broker)));
@@ -51,12 +56,22 @@ final class CombinedCluster implements SimTenant {
 
     @Override
     public void metadataChanged(ClusterImage before, ClusterImage now) {
+        now.topics().stream()
+                .filter(topic -> before.topic(topic.id()).isEmpty())
+                .forEach(topic -> createdAt.put(topic.id(), now.index()));
         run.ledger().metadataChanged(before, now);
     }
 
     @Override
     public void compacts(PartitionId partition, long end) {
         run.ledger().compacts(partition, end);
+    }
+
+    /** The users' topics that exist now, and that the metadata of this index have too. */
+    List<TopicImage> topicsUnchangedSince(long index) {
+        return image().topics().stream()
+                .filter(topic -> !topic.internal() && createdAt.get(topic.id()) <= index)
+                .toList();
     }
 
     // ---- for clients

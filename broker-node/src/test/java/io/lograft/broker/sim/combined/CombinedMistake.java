@@ -1,6 +1,150 @@
 package io.lograft.broker.sim.combined;
 
-/** The mistakes that can be planted in a combined run. Each names the invariant that it must break. */
+import io.lograft.broker.queue.DeadRecord;
+import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.runtime.RedriveSteps;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.store.MemoryStore;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The mistakes that can be planted in a combined run, at the edges of the product's code. Each names the invariant that
+ * it must break. They have all been faults of the product.
+ */
 enum CombinedMistake {
-    NONE
+    NONE(null),
+    /** A refilled log leads without the outcomes that its objects show, so its open transactions are aborted. */
+    UPLOADED_OUTCOMES_IGNORED(Invariant.C1),
+    /** A cluster's restore takes a partition without a manifest for empty. */
+    LOST_MANIFEST_TAKEN_FOR_EMPTY(Invariant.UPLOADS_RESTORED),
+    /** A coordinator lowers offsets only if it sees their topic while that is deleted. */
+    OFFSETS_LOWERED_ONLY_WHILE_DELETED(Invariant.NOTHING_SKIPPED),
+    /** A dead letter names its record by the topic's name and the offset alone. */
+    LETTERS_NAME_ONLY_THE_OFFSET(Invariant.SETTLED_IS_FINAL);
+
+    private static final int LOOK_MS = 2;
+
+    private final Invariant breaks;
+
+    CombinedMistake(Invariant breaks) {
+        this.breaks = breaks;
+    }
+
+    Invariant breaks() {
+        return breaks;
+    }
+
+    /** Lets each waiting replica lead as soon as it has the uploaded records, before the store can tell their outcomes. */
+    void watchReplicas(SimWorld world, SimProcess process) {
+        if (this != UPLOADED_OUTCOMES_IGNORED || !process.isAlive()) {
+            return;
+        }
+        ClusterImage image = process.member().session().image();
+        for (PartitionRuntime replica : process.member().registry().all()) {
+            int epoch = image.partition(replica.id())
+                    .map(PartitionImage::leaderEpoch)
+                    .orElse(-1);
+            if (replica.remote().awaits(epoch) && !replica.remote().lacksUploads()) {
+                var unused = replica.remote().endTransactions(epoch, List.of());
+            }
+        }
+        world.after(LOOK_MS, () -> watchReplicas(world, process));
+    }
+
+    /** The store as a restore sees it. */
+    StoreCalls forRestores(StoreCalls real, MemoryStore objects) {
+        return this == LOST_MANIFEST_TAKEN_FOR_EMPTY ? new WithoutUnlistedObjects(real, objects) : real;
+    }
+
+    /** The metadata as a group's coordinator sees them. */
+    ClusterImage forGroups(ClusterImage real) {
+        if (this != OFFSETS_LOWERED_ONLY_WHILE_DELETED) {
+            return real;
+        }
+        List<MetadataRecord> neverRestored = real.topics().stream()
+                .map(TopicImage::toRecord)
+                .filter(topic -> topic.restoredEpoch() > 0)
+                .<MetadataRecord>map(topic -> new MetadataRecord.TopicRecord(
+                        topic.id(),
+                        topic.name(),
+                        topic.minInsyncReplicas(),
+                        topic.flushMode(),
+                        topic.configs(),
+                        topic.internal(),
+                        topic.growth()))
+                .toList();
+        return neverRestored.isEmpty() ? real : real.apply(real.index() + 1, neverRestored);
+    }
+
+    /** The steps of a redrive. */
+    RedriveSteps forRedrives(RedriveSteps real) {
+        if (this != LETTERS_NAME_ONLY_THE_OFFSET) {
+            return real;
+        }
+        return step -> real.run(step)
+                .thenApply(event -> event instanceof RedriveEvent.LettersRead read
+                        ? new RedriveEvent.LettersRead(
+                                read.letters().stream()
+                                        .map(CombinedMistake::withoutEvidence)
+                                        .toList(),
+                                read.next(),
+                                read.endOffset())
+                        : event);
+    }
+
+    private static Letter withoutEvidence(Letter letter) {
+        DeadRecord bare = new DeadRecord(letter.record().offset(), Optional.empty());
+        return new Letter(letter.place(), letter.topic(), letter.partition(), bare);
+    }
+
+    /** Lists the objects of a partition only if it has a manifest. */
+    private record WithoutUnlistedObjects(StoreCalls real, MemoryStore objects) implements StoreCalls {
+        @Override
+        public CompletableFuture<List<ObjectStore.Listed>> list(String prefix, String afterKey) {
+            return real.list(prefix, afterKey)
+                    .thenApply(listed -> listed.stream()
+                            .filter(object -> RemoteKeys.parse(object.key()).isEmpty() || hasManifest(object.key()))
+                            .toList());
+        }
+
+        private boolean hasManifest(String key) {
+            String directory = key.substring(0, key.lastIndexOf('/') + 1);
+            return objects.objects.keySet().stream()
+                    .anyMatch(other -> other.startsWith(directory) && other.endsWith(RemoteKeys.MANIFEST));
+        }
+
+        @Override
+        public CompletableFuture<Void> put(String key, List<ByteBuffer> parts) {
+            return real.put(key, parts);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> get(String key) {
+            return real.get(key);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> get(String key, long position, int sizeBytes) {
+            return real.get(key, position, sizeBytes);
+        }
+
+        @Override
+        public CompletableFuture<Void> delete(List<String> keys) {
+            return real.delete(keys);
+        }
+    }
 }

@@ -15,11 +15,13 @@ import java.util.function.Supplier;
 
 /** One run: a bucket, the clusters that use it one after the other, and all parts, from one seed. */
 final class CombinedRun {
+    private static final int CLUSTERS_MAX = 3;
     private static final long REST_LIMIT_MS = 120_000;
 
     private final SimWorld world;
     private final CombinedMistake mistake;
     private final Tally tally = new Tally();
+    private final Rewinds rewinds = new Rewinds();
     private final MemoryStore objects = new MemoryStore();
     private final SimBucket bucket;
     private final RemoteLogs.Settings remoteSettings;
@@ -63,19 +65,46 @@ final class CombinedRun {
         return TracedLog.during(world, () -> {
             cluster = new CombinedCluster(this, 1);
             cluster.sim().start();
-            work(world.between(8_000, 20_000));
+            work(world.between(6_000, 16_000));
+            Optional<ClusterLoss> loss = Optional.empty();
+            while (cluster.number() < CLUSTERS_MAX
+                    && world.chance(cluster.number() == 1 ? 0.6 : 0.3)
+                    && ClusterLoss.savedIndex(cluster).isPresent()) {
+                loss = Optional.of(loseAndRestore());
+                work(world.between(3_000, 10_000));
+            }
             heal();
+            loss.ifPresent(last -> await(last::unswept));
             await(() -> parts.stream().flatMap(part -> part.unrest().stream()).findFirst());
             parts.forEach(CombinedPart::verify);
             return new Report(world.nowMs(), world.steps(), world.digest(), tally);
         });
     }
 
+    private ClusterLoss loseAndRestore() {
+        ClusterLoss loss = new ClusterLoss(cluster);
+        rewinds.forget();
+        parts.forEach(CombinedPart::lost);
+        cluster = new CombinedCluster(this, cluster.number() + 1);
+        cluster.sim().start();
+        loss.restoreInto(cluster);
+        if (world.chance(0.5)) {
+            suffer(world.between(1_000, 3_000));
+        }
+        await(loss::unrest);
+        loss.verify();
+        return loss;
+    }
+
     private void work(long faultsMs) {
-        await(() -> topics.createMissing(cluster)
+        await(() -> topics.deleteForfeited(cluster) && topics.createMissing(cluster)
                 ? Optional.empty()
                 : Optional.of(new SimulationFailure("the topics cannot be created")));
         parts.forEach(part -> part.begin(cluster));
+        suffer(faultsMs);
+    }
+
+    private void suffer(long faultsMs) {
         long endMs = world.nowMs() + faultsMs;
         cluster.sim().strikeUntil(endMs);
         troubleTheStore(endMs);
@@ -127,6 +156,22 @@ final class CombinedRun {
 
     Tally tally() {
         return tally;
+    }
+
+    Rewinds rewinds() {
+        return rewinds;
+    }
+
+    /** What the bucket has. */
+    MemoryStore objects() {
+        return objects;
+    }
+
+    /** The bucket's keys with this prefix, ascending. */
+    List<String> keys(String prefix) {
+        return objects.objects.keySet().stream()
+                .filter(key -> key.startsWith(prefix))
+                .toList();
     }
 
     SimBucket bucket() {

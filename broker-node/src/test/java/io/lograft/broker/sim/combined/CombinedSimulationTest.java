@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -37,14 +38,18 @@ class CombinedSimulationTest {
         SeedRange seeds = only == null ? SeedRange.freshOrFirst(FIXED_SEEDS) : new SeedRange(only, 1);
         long startNs = System.nanoTime();
 
-        LongStream.range(0, seeds.count()).parallel().forEach(i -> run(seeds.first() + i));
+        long cpuNs = LongStream.range(0, seeds.count())
+                .parallel()
+                .map(i -> cpuNsOf(() -> run(seeds.first() + i)))
+                .sum();
 
         System.out.printf(
                 Locale.ROOT,
-                "combined simulation: %d seeds from %d on, in %.0f s: %s%n",
+                "combined simulation: %d seeds from %d on, in %.0f s, with %d ms of CPU time each: %s%n",
                 seeds.count(),
                 seeds.first(),
                 (System.nanoTime() - startNs) / 1e9,
+                cpuNs / 1_000_000 / seeds.count(),
                 tally.counts());
         assertThat(failures.values())
                 .withFailMessage(() -> String.join("\n", failures.values())
@@ -59,6 +64,12 @@ class CombinedSimulationTest {
 
         assertThat(new CombinedRun(1, CombinedMistake.NONE, false).run())
                 .isEqualTo(new CombinedRun(1, CombinedMistake.NONE, true).run());
+    }
+
+    private static long cpuNsOf(Runnable work) {
+        long beforeNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        work.run();
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - beforeNs;
     }
 
     private void run(long seed) {

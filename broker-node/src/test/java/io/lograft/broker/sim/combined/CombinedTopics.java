@@ -8,6 +8,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -38,6 +39,13 @@ final class CombinedTopics {
     /** Unique in the run, and the same in each run of the seed. */
     TopicId freshId() {
         return new TopicId(1, ++lastId);
+    }
+
+    /** Deletes the topics that an older backup has brought back after their purge. Returns false if it cannot yet. */
+    boolean deleteForfeited(CombinedCluster cluster) {
+        return cluster.image().topics().stream()
+                .filter(topic -> cluster.run().ledger().isForfeited(topic.id()))
+                .allMatch(topic -> cluster.administer(new MetadataCommand.DeleteTopic(topic.name(), Optional.empty())));
     }
 
     /** Returns false if that is not possible yet. */

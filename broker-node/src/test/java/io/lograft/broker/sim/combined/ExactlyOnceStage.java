@@ -3,13 +3,20 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Reads the orders, writes a result for each, and commits its offset in the same transaction. */
+/**
+ * Reads the orders, writes a result for each, and commits its offset in the same transaction. If a restore loses results,
+ * the stage has to write them again: because its offsets went back too, or because the operator was told to rewind it.
+ */
 final class ExactlyOnceStage implements CombinedPart {
     static final String GROUP = "stage";
 
@@ -18,14 +25,19 @@ final class ExactlyOnceStage implements CombinedPart {
     private final boolean hasEpochs;
     /** By the id of their order. */
     private final Map<Integer, List<Result>> results = new HashMap<>();
+    /** The results that a topic's restore had lost when the whole cluster was lost, and with it a rewinding. */
+    private final Set<Result> writtenOff = new HashSet<>();
 
     private CombinedCluster cluster;
     private TransactionalClient producer;
     private GroupReader reader;
+    /** Counts the restores of the cluster and the rewindings. After each, an order may get another result. */
+    private int pass;
+
     private boolean isEnding;
     private boolean isDone;
 
-    private record Result(Write write, int cluster) {}
+    private record Result(Write write, int pass) {}
 
     ExactlyOnceStage(CombinedRun run) {
         this.run = run;
@@ -36,13 +48,10 @@ final class ExactlyOnceStage implements CombinedPart {
     @Override
     public void begin(CombinedCluster in) {
         cluster = in;
+        pass++;
         producer = new TransactionalClient(cluster, GROUP);
         reader = new GroupReader(
-                cluster,
-                GROUP,
-                hasEpochs,
-                order -> resultsOf(order).stream()
-                        .anyMatch(result -> result.write().outcome() != Fate.Outcome.NOT_COMMITTED));
+                cluster, GROUP, hasEpochs, order -> resultsOf(order).stream().anyMatch(this::mayBeCommitted));
         next();
     }
 
@@ -50,15 +59,46 @@ final class ExactlyOnceStage implements CombinedPart {
         return results.getOrDefault(order.id, List.of());
     }
 
+    private boolean mayBeCommitted(Result result) {
+        return result.write().outcome() != Fate.Outcome.NOT_COMMITTED;
+    }
+
     private void next() {
-        cluster.after(
-                world.between(20, 400),
-                () -> producer.whenReady(() -> {
-                    isDone = isEnding && reader.isAtEnd();
-                    if (!isDone) {
-                        reader.poll(polled -> polled.ifPresentOrElse(this::process, this::next));
-                    }
-                }));
+        cluster.after(world.between(20, 400), () -> producer.whenReady(this::step));
+    }
+
+    private void step() {
+        if (run.rewinds().isDue(GROUP)) {
+            reader.whenStable(
+                    () -> rewind(cluster.partitions(CombinedTopics.ORDERS).iterator()));
+        } else if (isEnding && reader.isAtEnd()) {
+            isDone = true;
+        } else {
+            reader.poll(polled -> polled.ifPresentOrElse(this::process, this::next));
+        }
+    }
+
+    private void rewind(Iterator<Incarnation> left) {
+        if (!left.hasNext()) {
+            pass++;
+            reader.rewind();
+            run.rewinds().done(GROUP);
+            run.tally().count(Tally.Event.STAGE_REWOUND);
+            next();
+            return;
+        }
+        Incarnation partition = left.next();
+        run.rewinds()
+                .offset(GROUP, CombinedTopics.ORDERS, partition.id().partition())
+                .ifPresentOrElse(
+                        offset -> reader.reset(partition, offset).sendAlone(isStored -> {
+                            if (isStored) {
+                                rewind(left);
+                            } else {
+                                next();
+                            }
+                        }),
+                        () -> rewind(left));
     }
 
     private void process(GroupReader.Polled polled) {
@@ -72,8 +112,7 @@ final class ExactlyOnceStage implements CombinedPart {
         List<Write> batch = new ArrayList<>();
         for (SeenRecord order : polled.records()) {
             batch.add(run.ledger().write(targets.getFirst(), order.key(), false, transaction.fate()));
-            results.computeIfAbsent(order.id(), absent -> new ArrayList<>())
-                    .add(new Result(batch.getLast(), cluster.number()));
+            results.computeIfAbsent(order.id(), absent -> new ArrayList<>()).add(new Result(batch.getLast(), pass));
         }
         Runnable end = () -> transaction.sendOffset(
                 polled.commit(),
@@ -98,6 +137,14 @@ final class ExactlyOnceStage implements CombinedPart {
     }
 
     @Override
+    public void lost() {
+        results.values().stream()
+                .flatMap(List::stream)
+                .filter(result -> run.ledger().isLostByTopicRestore(result.write()))
+                .forEach(writtenOff::add);
+    }
+
+    @Override
     public Optional<SimulationFailure> unrest() {
         if (!isEnding) {
             isEnding = true;
@@ -108,28 +155,30 @@ final class ExactlyOnceStage implements CombinedPart {
                 : Optional.of(Invariant.NOTHING_HANGS.broken("the stage does not reach the end"));
     }
 
-    /** The audits have read all results by now, so one whose outcome is still unknown was aborted. */
+    /** The audits have read all results by now, so one whose outcome is still unknown is aborted or lost. */
     @Override
     public void verify() {
         for (Incarnation partition : cluster.partitions(CombinedTopics.ORDERS)) {
             for (Write order : run.ledger().kept(partition.id())) {
                 List<Result> all = resultsOf(order);
-                List<Result> committed = all.stream()
+                List<Result> kept = all.stream()
                         .filter(result -> result.write().outcome() == Fate.Outcome.COMMITTED)
+                        .filter(result -> run.ledger().survives(result.write()))
                         .toList();
-                boolean isRepeated =
-                        committed.stream().map(Result::cluster).distinct().count() < committed.size();
-                if (isRepeated || (committed.isEmpty() && all.stream().noneMatch(this::mayBeGone))) {
+                boolean isRepeated = kept.stream().map(Result::pass).distinct().count() < kept.size();
+                if (isRepeated || (kept.isEmpty() && all.stream().noneMatch(this::isGivenUp))) {
                     throw Invariant.EXACTLY_ONCE.broken(order + " has " + all);
                 }
             }
         }
     }
 
-    private boolean mayBeGone(Result result) {
-        Write write = result.write();
-        return write.outcome() != Fate.Outcome.NOT_COMMITTED
-                && (!run.ledger().survives(write)
-                        || cluster.image().partition(write.partition.id()).isEmpty());
+    /** An operator who has replaced the topic of the results does not want the former ones again. */
+    private boolean isGivenUp(Result result) {
+        TopicId present =
+                cluster.image().topic(CombinedTopics.RESULTS).orElseThrow().id();
+        return mayBeCommitted(result)
+                && (writtenOff.contains(result)
+                        || !result.write().partition.id().topic().equals(present));
     }
 }

@@ -6,7 +6,6 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** Two groups that read the orders. One commits leader epochs, and the other does not, as tools and mirrors do. */
 final class GroupConsumers implements CombinedPart {
@@ -70,13 +69,7 @@ final class GroupConsumers implements CombinedPart {
 
         private void process(GroupReader.Polled polled) {
             polled.records().forEach(record -> processed.set(record.id()));
-            polled.commit()
-                    .send((broker, commit) -> broker.groups().handle(commit, new CompletableFuture<>()), isStored -> {
-                        if (isStored) {
-                            polled.commit().confirmed();
-                        }
-                        next();
-                    });
+            polled.commit().sendAlone(isStored -> next());
         }
     }
 }

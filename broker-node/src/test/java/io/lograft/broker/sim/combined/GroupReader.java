@@ -86,7 +86,18 @@ final class GroupReader {
         return atEnd.containsAll(cluster.partitions(CombinedTopics.ORDERS));
     }
 
-    private void fetchOffset(Incarnation partition, Consumer<Optional<Polled>> answer) {
+    /** Waits until no transaction has an offset pending, which would undo an operator's commit. */
+    void whenStable(Runnable next) {
+        fetchOffsets(reply -> {
+            if (reply.filter(found -> found.unstable().isEmpty()).isPresent()) {
+                next.run();
+            } else {
+                cluster.after(100, () -> whenStable(next));
+            }
+        });
+    }
+
+    private void fetchOffsets(Consumer<Optional<GroupReply.Offsets>> answer) {
         GroupRequest.FetchStableOffsets request = new GroupRequest.FetchStableOffsets(group, Set.of());
         client.<GroupReply>toCoordinator(
                 InternalTopic.OFFSETS,
@@ -94,21 +105,29 @@ final class GroupReader {
                 (broker, at) -> broker.groups().fetchStableOffsets(request, new CompletableFuture<>()),
                 reply -> {
                     run.world().trace(() -> "the offsets of " + group + " -> " + reply);
-                    if (reply.orElse(null) instanceof GroupReply.Offsets found
-                            && !found.unstable().contains(partition.id())
-                            && cluster.has(partition)) {
-                        CommittedOffset offset =
-                                found.offsets().getOrDefault(partition.id(), new CommittedOffset(0, -1, "", 0));
-                        requireKept(partition, offset.offset());
-                        read(new Place(partition, offset.offset(), hasEpochs ? offset.leaderEpoch() : -1), answer);
-                    } else {
-                        answer.accept(Optional.empty());
-                    }
+                    answer.accept(
+                            reply.filter(GroupReply.Offsets.class::isInstance).map(GroupReply.Offsets.class::cast));
                 });
+    }
+
+    private void fetchOffset(Incarnation partition, Consumer<Optional<Polled>> answer) {
+        fetchOffsets(reply -> {
+            if (reply.isEmpty() || reply.get().unstable().contains(partition.id()) || !cluster.has(partition)) {
+                answer.accept(Optional.empty());
+                return;
+            }
+            CommittedOffset offset =
+                    reply.get().offsets().getOrDefault(partition.id(), new CommittedOffset(0, -1, "", 0));
+            requireKept(partition, offset.offset());
+            read(new Place(partition, offset.offset(), hasEpochs ? offset.leaderEpoch() : -1), answer);
+        });
     }
 
     private void requireKept(Incarnation partition, long offset) {
         Place last = commits.get(partition.id());
+        if (last == null && offset > 0 && cluster.number() > 1 && commitCount == 0) {
+            run.tally().count(Tally.Event.GROUP_CONTINUED_AFTER_LOSS);
+        }
         if (last == null || offset >= last.offset()) {
             return;
         }
@@ -160,6 +179,11 @@ final class GroupReader {
                         run.fail(Invariant.NOTHING_SKIPPED, group + " continues at " + below + ", and skips " + write));
     }
 
+    /** A commit as an operator makes it, without an epoch. */
+    Commit reset(Incarnation partition, long offset) {
+        return new Commit(new Place(partition, offset, -1));
+    }
+
     /** The commit of one offset. */
     final class Commit {
         private final Place place;
@@ -193,9 +217,19 @@ final class GroupReader {
                     });
         }
 
+        /** Sends it outside of a transaction. */
+        void sendAlone(Consumer<Boolean> answer) {
+            send((broker, request) -> broker.groups().handle(request, new CompletableFuture<>()), isStored -> {
+                if (isStored) {
+                    confirmed();
+                }
+                answer.accept(isStored);
+            });
+        }
+
         /** No coordinator could tell that a commit was overtaken, or that one without an epoch is older than a restore. */
         private boolean isCurrent(int number) {
-            return number == commitCount && (hasEpochs || cluster.has(place.partition()));
+            return number == commitCount && (place.lastEpoch() >= 0 || cluster.has(place.partition()));
         }
 
         /** From now on the group must not go back. */

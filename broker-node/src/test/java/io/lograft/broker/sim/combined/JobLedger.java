@@ -18,7 +18,20 @@ final class JobLedger {
         /** The cluster that has confirmed the acceptance, or 0. A restored cluster may deliver it again. */
         int confirmedBy;
 
-        boolean hasLetter;
+        /** By the number of the cluster. */
+        final Map<Integer, Turns> turns = new HashMap<>();
+    }
+
+    /** What one cluster has done with a job. */
+    private static final class Turns {
+        int deliveryCount;
+        int rejectionCount;
+        /** The deliveries that came after a confirmed acceptance. */
+        int lateCount;
+
+        int lettersMax() {
+            return rejectionCount + deliveryCount / ATTEMPTS;
+        }
     }
 
     JobLedger(CombinedRun run) {
@@ -32,11 +45,31 @@ final class JobLedger {
     /** A record leaves a broker. */
     void delivered(CombinedCluster cluster, PartitionId partition, SeenRecord record) {
         run.ledger().seen(partition, record);
-        if (job(record.id()).confirmedBy == cluster.number()) {
+        Job job = job(record.id());
+        Turns turns = turns(cluster, record);
+        turns.deliveryCount++;
+        if (job.confirmedBy != cluster.number()) {
+            return;
+        }
+        // A restored queue may deliver a dead job by itself, and once more for each letter of a former cluster.
+        job.confirmedBy = 0;
+        int formerLetters = job.turns.values().stream()
+                .filter(former -> former != turns)
+                .mapToInt(Turns::lettersMax)
+                .sum();
+        if (++turns.lateCount > formerLetters) {
             run.fail(
                     Invariant.SETTLED_IS_FINAL,
                     run.ledger().write(record.id()) + " is delivered after its acceptance was confirmed");
         }
+    }
+
+    private Turns turns(CombinedCluster cluster, SeenRecord record) {
+        return job(record.id()).turns.computeIfAbsent(cluster.number(), absent -> new Turns());
+    }
+
+    void rejected(CombinedCluster cluster, SeenRecord record) {
+        turns(cluster, record).rejectionCount++;
     }
 
     void accepted(SeenRecord record) {
@@ -48,12 +81,7 @@ final class JobLedger {
         run.tally().count(Tally.Event.JOB_ACCEPTED);
     }
 
-    void died(PartitionId letters, SeenRecord letter) {
-        job(letter.id()).hasLetter = true;
-        run.tally().count(Tally.Event.DEAD_LETTER_READ);
-    }
-
-    boolean isFinished(Write write) {
-        return job(write.id).isAccepted || job(write.id).hasLetter;
+    boolean isAccepted(Write write) {
+        return job(write.id).isAccepted;
     }
 }

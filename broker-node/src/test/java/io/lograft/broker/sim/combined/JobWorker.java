@@ -92,6 +92,8 @@ final class JobWorker {
             if (kind == Settlement.Kind.ACCEPT) {
                 jobs.accepted(record);
                 accepted.add(record);
+            } else if (kind == Settlement.Kind.REJECT) {
+                jobs.rejected(cluster, record);
             }
         }
         client.<Settled>toLeader(

@@ -2,12 +2,14 @@ package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,12 +28,20 @@ final class Ledger {
     /** The name that each topic was created with. */
     private final Map<TopicId, String> kinds = new HashMap<>();
 
+    /** The deleted topics whose purge has begun. */
+    private final Set<TopicId> forfeited = new HashSet<>();
+
     /** The leader epochs from this one on continue at the end. */
-    private record Cut(int leaderEpoch, long end) {}
+    private record Cut(int leaderEpoch, long end, boolean isOfCluster) {
+        boolean spares(long offset, int epoch) {
+            return epoch >= leaderEpoch || offset < end;
+        }
+    }
 
     private static final class History {
         final List<Write> writes = new ArrayList<>();
         final List<Cut> cuts = new ArrayList<>();
+        int leaderEpoch;
         long uploadedEnd;
         long compactedBelow;
     }
@@ -105,31 +115,67 @@ final class Ledger {
     }
 
     void metadataChanged(ClusterImage before, ClusterImage now) {
+        now.remote().deletedTopics().keySet().stream()
+                .filter(id -> !now.remote().isRestorable(id))
+                .forEach(forfeited::add);
         for (TopicImage topic : now.topics()) {
             boolean isBack = kinds.putIfAbsent(topic.id(), topic.name()) != null
                     && before.topic(topic.id()).isEmpty();
             for (PartitionId partition : CombinedTopics.partitions(topic)) {
-                long end = now.remote().log(partition).extent().endOffset();
+                RemoteExtent extent = now.remote().log(partition).extent();
+                long end = extent.endOffset();
+                int epoch = now.partition(partition).orElseThrow().leaderEpoch();
                 if (isBack) {
+                    requireUploads(partition, end);
                     cut(
                             partition,
-                            new Cut(now.partition(partition).orElseThrow().leaderEpoch(), end));
+                            new Cut(
+                                    epoch,
+                                    withoutRevived(partition, extent),
+                                    now.remote().isBeingRestored()));
                 } else if (end > history(partition).uploadedEnd) {
                     run.tally().count(Tally.Event.UPLOAD_COMMITTED);
                 }
                 history(partition).uploadedEnd = end;
+                history(partition).leaderEpoch = epoch;
             }
         }
+    }
+
+    private void requireUploads(PartitionId partition, long end) {
+        long uploadedEnd = history(partition).uploadedEnd;
+        if (end < uploadedEnd && !isForfeited(partition.topic())) {
+            run.fail(
+                    Invariant.UPLOADS_RESTORED,
+                    incarnation(partition) + " is restored up to " + end + ", and was uploaded up to " + uploadedEnd);
+        }
+    }
+
+    /**
+     * A cluster's restore may take an upload that was never committed, even if a topic's restore had gone on without it.
+     * Its records were given up, so they may be there but need not. Returns the end of the others.
+     */
+    private long withoutRevived(PartitionId partition, RemoteExtent extent) {
+        History history = history(partition);
+        int lastEpoch =
+                extent.epochs().isEmpty() ? -1 : extent.epochs().getLast().epoch();
+        long end = history.cuts.stream()
+                .filter(cut -> cut.leaderEpoch() > lastEpoch)
+                .mapToLong(Cut::end)
+                .reduce(extent.endOffset(), Math::min);
+        history.writes.stream()
+                .filter(write -> write.offset < 0 || (write.offset >= end && write.offset < extent.endOffset()))
+                .forEach(write -> write.mayBeRevived |= end < extent.endOffset() && write.leaderEpoch <= lastEpoch);
+        return end;
     }
 
     private void cut(PartitionId partition, Cut cut) {
         History history = history(partition);
         run.world().trace(() -> "RESTORED " + incarnation(partition) + ": " + cut);
-        if (cut.end() < history.uploadedEnd) {
+        if (cut.leaderEpoch() <= history.leaderEpoch) {
             run.fail(
-                    Invariant.UPLOADS_RESTORED,
-                    incarnation(partition) + " is restored up to " + cut.end() + ", and was uploaded up to "
-                            + history.uploadedEnd);
+                    Invariant.R1,
+                    incarnation(partition) + " continues with " + cut + " after epoch " + history.leaderEpoch);
         }
         List<Write> before = history.writes.stream()
                 .filter(write -> write.offset < 0 || survives(write))
@@ -158,6 +204,11 @@ final class Ledger {
         return kinds.get(partition.topic());
     }
 
+    /** True once nothing of the topic has to come back. */
+    boolean isForfeited(TopicId topic) {
+        return forfeited.contains(topic);
+    }
+
     boolean isCompacted(PartitionId partition) {
         return kind(partition).equals(CombinedTopics.PRICES);
     }
@@ -184,7 +235,18 @@ final class Ledger {
     }
 
     boolean survives(PartitionId partition, long offset, int leaderEpoch) {
-        return history(partition).cuts.stream().allMatch(cut -> leaderEpoch >= cut.leaderEpoch() || offset < cut.end());
+        return history(partition).cuts.stream().allMatch(cut -> cut.spares(offset, leaderEpoch));
+    }
+
+    boolean mayBePresent(Write write) {
+        return write.mayBeRevived || survives(write);
+    }
+
+    boolean isLostByTopicRestore(Write write) {
+        return history(write.partition.id()).cuts.stream()
+                .filter(cut -> write.offset >= 0 && !cut.spares(write.offset, write.leaderEpoch))
+                .limit(1)
+                .anyMatch(cut -> !cut.isOfCluster());
     }
 
     /** What the restores since have left of the records below an offset. */

@@ -1,19 +1,27 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.redrive.RedriveCursor;
+import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A queue on the jobs, with its workers and its dead letters. */
+/** A queue on the jobs, with its workers, its dead letters, and an operator who redrives them. */
 final class QueueWork implements CombinedPart {
     static final String QUEUE = "work";
 
@@ -69,30 +77,92 @@ final class QueueWork implements CombinedPart {
                 QUEUE,
                 (broker, at) -> broker.shareGroups().create(QUEUE),
                 reply -> {
-                    if (reply.orElse(null) instanceof GroupReply.Described) {
-                        for (int i = 0; i < WORKER_COUNT; i++) {
-                            new JobWorker(cluster, jobs, "worker-" + i).next();
-                        }
-                    } else {
+                    if (!(reply.orElse(null) instanceof GroupReply.Described)) {
                         cluster.after(200, this::create);
+                    } else if (run.rewinds().isDue(QUEUE)) {
+                        rewind(cluster.partitions(CombinedTopics.JOBS));
+                    } else {
+                        work();
                     }
                 });
     }
 
+    /** The restore has named the queue as at risk. */
+    private void rewind(List<Incarnation> left) {
+        if (left.isEmpty()) {
+            run.rewinds().done(QUEUE);
+            work();
+            return;
+        }
+        PartitionId partition = left.getFirst().id();
+        long offset = run.rewinds()
+                .offset(QUEUE, CombinedTopics.JOBS, partition.partition())
+                .orElse(0);
+        operator.<QueueReport>operate(
+                broker -> broker.queues().command(QUEUE, partition, new QueueCommand.Reset(offset)), reply -> {
+                    boolean isDone = reply.filter(report -> report.error() == ErrorCode.NONE)
+                            .isPresent();
+                    cluster.after(isDone ? 0 : 500, () -> rewind(left.subList(isDone ? 1 : 0, left.size())));
+                });
+    }
+
+    private void work() {
+        for (int i = 0; i < WORKER_COUNT; i++) {
+            new JobWorker(cluster, jobs, "worker-" + i).next();
+        }
+        redriveLater();
+    }
+
+    /** Letters wait long enough for their topic to be restored or recreated. */
+    private void redriveLater() {
+        cluster.after(world.between(500, cluster.isHealed() ? 1_500 : 8_000), () -> redrive(Optional.empty()));
+    }
+
+    private void redrive(Optional<RedriveCursor> resume) {
+        TopicImage letters = cluster.image().topic(CombinedTopics.DEAD_LETTERS).orElseThrow();
+        operator.<RedriveOutcome>operate(broker -> broker.redrive(QUEUE, letters, resume), reply -> {
+            reply.ifPresent(this::count);
+            if (reply.isEmpty() || reply.get().failure().isPresent()) {
+                run.tally().count(Tally.Event.REDRIVE_INTERRUPTED);
+                redriveLater();
+            } else if (reply.get().resume().isPresent()) {
+                redrive(reply.get().resume());
+            } else {
+                redriveLater();
+            }
+        });
+        if (!cluster.isHealed() && world.chance(0.1)) {
+            int broker = operator.operatedBroker();
+            cluster.after(world.between(0, 80), () -> cluster.kill(broker));
+        }
+    }
+
+    private void count(RedriveOutcome outcome) {
+        if (outcome.offered() > 0) {
+            run.tally().count(Tally.Event.LETTER_REDRIVEN);
+        }
+        if (outcome.skipped() > 0) {
+            run.tally().count(Tally.Event.LETTER_SKIPPED);
+        }
+    }
+
+    /** The ledger compares each letter with its record. */
     private void readLetters(Incarnation letters, long offset) {
         operator.fetch(letters, offset, -1, reply -> {
-            reply.ifPresent(fetched -> fetched.records().forEach(letter -> jobs.died(letters.id(), letter)));
+            reply.ifPresent(
+                    fetched -> fetched.records().forEach(letter -> run.tally().count(Tally.Event.DEAD_LETTER_READ)));
             long next = reply.map(Fetched::nextOffset).orElse(offset);
-            cluster.after(next > offset ? 0 : world.between(200, 800), () -> readLetters(letters, next));
+            cluster.after(next > offset ? 0 : world.between(500, 2_000), () -> readLetters(letters, next));
         });
     }
 
+    /** The redrives go on, so a dead job is accepted in the end too. */
     @Override
     public Optional<SimulationFailure> unrest() {
         return cluster.partitions(CombinedTopics.JOBS).stream()
                 .flatMap(partition -> run.ledger().kept(partition.id()).stream())
-                .filter(job -> !jobs.isFinished(job))
+                .filter(job -> !jobs.isAccepted(job))
                 .findFirst()
-                .map(job -> Invariant.DELIVERED_UNTIL_DONE.broken(job + " is neither accepted nor dead"));
+                .map(job -> Invariant.DELIVERED_UNTIL_DONE.broken(job + " is never accepted"));
     }
 }

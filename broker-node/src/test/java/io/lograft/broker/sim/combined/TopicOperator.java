@@ -1,25 +1,32 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.RestoreTopicResponse;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
-/** Deletes one topic after the other, and restores it or creates a new one with its name. */
+/**
+ * Deletes one topic after the other. It then restores the topic, or creates a new one with its name, beside which it may
+ * restore the deleted one under another name.
+ */
 final class TopicOperator implements CombinedPart {
     private final CombinedRun run;
     private final SimWorld world;
     private CombinedCluster cluster;
-    /** What the operator is doing. */
+    private CombinedClient client;
+    /** The topic that the operator is at. */
     private Optional<String> task = Optional.empty();
 
     TopicOperator(CombinedRun run) {
@@ -30,13 +37,16 @@ final class TopicOperator implements CombinedPart {
     @Override
     public void begin(CombinedCluster in) {
         cluster = in;
+        client = new CombinedClient(cluster);
         next();
     }
 
     private void next() {
         task = Optional.empty();
         cluster.after(world.between(1_000, 6_000), () -> {
-            if (!cluster.isHealed()) {
+            if (!run.rewinds().areDone()) {
+                next();
+            } else if (!cluster.isHealed()) {
                 List<String> names = CombinedTopics.OF_PRODUCERS;
                 delete(names.get(world.between(0, names.size() - 1)));
             }
@@ -52,12 +62,12 @@ final class TopicOperator implements CombinedPart {
             next();
             return;
         }
-        task = Optional.of("bringing back " + name);
+        task = Optional.of(name);
         cluster.after(world.between(0, world.chance(0.5) ? 100 : 2_000), () -> {
-            if (world.chance(0.75)) {
-                restore(name, id);
+            if (world.chance(0.7)) {
+                restore(name, id, "");
             } else {
-                recreate(name);
+                recreate(name, world.chance(0.5) ? this::next : () -> restore(name, id, name + "." + id.low()));
             }
         });
     }
@@ -79,39 +89,69 @@ final class TopicOperator implements CombinedPart {
         }
     }
 
-    private void restore(String name, TopicId id) {
-        if (!cluster.image().remote().isRestorable(id)) {
-            recreate(name);
-        } else if (IntStream.rangeClosed(1, cluster.sim().size())
-                .mapToObj(cluster.sim()::process)
-                .anyMatch(process -> process == null
-                        || !process.member().session().image().remote().isRestorable(id)
-                        || process.member()
-                                .registry()
-                                .find(new PartitionId(id, 0))
-                                .isPresent())) {
-            // The operator waits until all brokers have carried out the deletion.
-            cluster.after(1_000, () -> restore(name, id));
-        } else if (cluster.administer(
-                new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(id, world.nextLong())))) {
-            run.tally().count(Tally.Event.TOPIC_RESTORED);
+    private void restore(String name, TopicId id, String newName) {
+        boolean isRestored = cluster.image().topic(id).isPresent();
+        if (!isRestored && !cluster.image().remote().isRestorable(id)) {
+            recreate(name, this::next);
+            return;
+        }
+        boolean isStageKnown = areBackupsAwareOfStage(id);
+        client.<RestoreTopicResponse>operate(broker -> broker.restores().restoreTopic(name, id, newName), reply -> {
+            if (reply.isEmpty()) {
+                cluster.after(world.between(50, 500), () -> restore(name, id, newName));
+                return;
+            }
+            run.tally().count(newName.isEmpty() ? Tally.Event.TOPIC_RESTORED : Tally.Event.TOPIC_RESTORED_AS_ANOTHER);
+            if (newName.isEmpty()) {
+                run.rewinds().follow(reply.get().getGroupsAtRiskList());
+                // A note says that the backups could not be read.
+                if (name.equals(CombinedTopics.RESULTS)
+                        && (!isStageKnown || reply.get().getNotesCount() > 0)) {
+                    run.rewinds().toTheStart(ExactlyOnceStage.GROUP);
+                }
+            }
             next();
-        } else {
-            cluster.after(200, () -> restore(name, id));
+        });
+    }
+
+    /** A restore cannot name a group that no backup shows as a writer of the topic, or the partitions that it lacks. */
+    private boolean areBackupsAwareOfStage(TopicId output) {
+        List<PartitionId> inputs = cluster.partitions(CombinedTopics.ORDERS).stream()
+                .map(Incarnation::id)
+                .toList();
+        Optional<OffsetsBackup> backup = cluster.coordinator(InternalTopic.OFFSETS, ExactlyOnceStage.GROUP)
+                .map(shard -> run.keys(BackupKeys.GROUPS.prefix(cluster.clusterId()) + shard.partition() + "/"))
+                .filter(keys -> !keys.isEmpty())
+                .map(keys -> decode(keys.getLast()));
+        return backup.flatMap(OffsetsBackup::stages).orElse(List.of()).stream()
+                        .anyMatch(stage -> stage.outputs().contains(output))
+                && SavedOffset.byGroup(backup.orElseThrow().offsets()).get(ExactlyOnceStage.GROUP).stream()
+                        .map(SavedOffset::partition)
+                        .toList()
+                        .containsAll(inputs);
+    }
+
+    private OffsetsBackup decode(String key) {
+        try {
+            return OffsetsBackup.decode(key, run.objects().get(key));
+        } catch (StoreException damaged) {
+            throw new IllegalStateException(damaged);
         }
     }
 
-    private void recreate(String name) {
-        if (run.topics().create(cluster, name)) {
+    private void recreate(String name, Runnable then) {
+        if (cluster.image().topic(name).isPresent()) {
+            then.run();
+        } else if (run.topics().create(cluster, name)) {
             run.tally().count(Tally.Event.TOPIC_RECREATED);
-            next();
+            then.run();
         } else {
-            cluster.after(200, () -> recreate(name));
+            cluster.after(200, () -> recreate(name, then));
         }
     }
 
     @Override
     public Optional<SimulationFailure> unrest() {
-        return task.map(open -> Invariant.RESTORE_ENDS.broken("the operator is still " + open));
+        return task.map(name -> Invariant.RESTORE_ENDS.broken("the topic " + name + " does not come back"));
     }
 }

@@ -1,0 +1,158 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.RestoreClusterRequest;
+import io.lograft.proto.v1.RestoreClusterResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/**
+ * The loss of a whole cluster, and the operator who restores it as the manual says: first the plan, then its execution,
+ * which is repeated until it succeeds. Brokers are killed in the middle of it.
+ */
+final class ClusterLoss {
+    private static final int KILLS_MAX = 3;
+
+    private final CombinedRun run;
+    private final SimWorld world;
+    private final CombinedCluster lost;
+    private final List<TopicImage> savedTopics;
+    private final boolean takesOver;
+    private CombinedCluster fresh;
+    private CombinedClient operator;
+    private int killCount;
+    private boolean isRestored;
+
+    /** The index of the cluster's newest metadata in the bucket. Empty if it has none, and so cannot be restored. */
+    static OptionalLong savedIndex(CombinedCluster cluster) {
+        return cluster.run().keys(BackupKeys.METADATA.prefix(cluster.clusterId())).stream()
+                .flatMap(key -> BackupKeys.parse(key).stream())
+                .mapToLong(BackupKeys.Version::order)
+                .max();
+    }
+
+    /** Destroys the cluster. Calls to the store that are under way may still be carried out. */
+    ClusterLoss(CombinedCluster lost) {
+        this.run = lost.run();
+        this.world = run.world();
+        this.lost = lost;
+        this.savedTopics = lost.topicsUnchangedSince(savedIndex(lost).orElseThrow());
+        this.takesOver = world.chance(0.5);
+        world.trace(() -> "CLUSTER " + lost.number() + " IS LOST");
+        run.tally().count(lost.number() == 1 ? Tally.Event.CLUSTER_LOST : Tally.Event.RESTORED_CLUSTER_LOST);
+        lost.sim().lose();
+        if (world.chance(0.4)) {
+            loseManifests();
+        }
+    }
+
+    /** Those of one partition: the newest, or all. */
+    private void loseManifests() {
+        List<PartitionId> partitions = lost.sim().partitions().stream()
+                .filter(partition -> lost.image().remote().log(partition).hasManifest())
+                .toList();
+        if (partitions.isEmpty()) {
+            return;
+        }
+        PartitionId partition = partitions.get(world.between(0, partitions.size() - 1));
+        List<String> manifests = world.chance(0.3)
+                ? List.of(lost.image().remote().log(partition).manifestKey())
+                : run.keys(RemoteKeys.ofPartition(lost.clusterId(), partition)).stream()
+                        .filter(key -> key.endsWith(RemoteKeys.MANIFEST))
+                        .toList();
+        world.trace(() -> "LOST " + manifests);
+        run.tally().count(Tally.Event.MANIFEST_LOST);
+        manifests.forEach(run.objects().objects::remove);
+    }
+
+    void restoreInto(CombinedCluster empty) {
+        fresh = empty;
+        operator = new CombinedClient(fresh);
+        ask(request().build(), plan -> execute());
+    }
+
+    private RestoreClusterRequest.Builder request() {
+        return RestoreClusterRequest.newBuilder().setUrl(BrokerRestores.URL + "/" + lost.clusterId());
+    }
+
+    private void execute() {
+        killSoon();
+        boolean atOnce = takesOver && world.chance(0.5);
+        ask(request().setExecute(true).setTakeOver(atOnce).build(), done -> {
+            if (takesOver && !done.getIsTakenOver()) {
+                ask(request().setExecute(true).setTakeOver(true).build(), later -> isRestored = true);
+            } else {
+                isRestored = true;
+            }
+        });
+    }
+
+    private void ask(RestoreClusterRequest request, Consumer<RestoreClusterResponse> answer) {
+        operator.<RestoreClusterResponse>operate(
+                broker -> broker.restores().restoreCluster(request),
+                reply -> reply.ifPresentOrElse(
+                        report -> {
+                            run.rewinds().follow(report.getGroupsAtRiskList());
+                            answer.accept(report);
+                        },
+                        () -> fresh.after(world.between(100, 1_000), () -> ask(request, answer))));
+    }
+
+    private void killSoon() {
+        if (killCount < KILLS_MAX && world.chance(0.6)) {
+            fresh.after(world.between(0, 600), this::killIfRestoring);
+        }
+    }
+
+    private void killIfRestoring() {
+        if (fresh.image().remote().isBeingRestored()) {
+            killCount++;
+            run.tally().count(Tally.Event.RESTORE_INTERRUPTED);
+            fresh.kill(
+                    world.chance(0.7)
+                            ? operator.operatedBroker()
+                            : world.between(1, fresh.sim().size()));
+            killSoon();
+        } else if (fresh.image().remote().origin().isEmpty()) {
+            fresh.after(world.between(20, 200), this::killIfRestoring);
+        }
+    }
+
+    Optional<SimulationFailure> unrest() {
+        return isRestored
+                ? Optional.empty()
+                : Optional.of(Invariant.RESTORE_ENDS.broken("cluster " + lost.number() + " is not restored"));
+    }
+
+    /** The ledger has checked the end of each partition that has come back. */
+    void verify() {
+        for (TopicImage topic : savedTopics) {
+            Optional<TopicImage> back = fresh.image().topic(topic.id());
+            if (!back.map(TopicImage::name).equals(Optional.of(topic.name()))
+                    || !back.get().configs().equals(topic.configs())) {
+                throw Invariant.UPLOADS_RESTORED.broken(topic.toRecord() + " has come back as " + back);
+            }
+        }
+    }
+
+    /** The last audits have to come after the sweep of what was taken over. */
+    Optional<SimulationFailure> unswept() {
+        if (fresh.image().remote().takenOver().isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> left = run.keys(BackupKeys.ofCluster(lost.clusterId()));
+        if (left.isEmpty()) {
+            run.tally().count(Tally.Event.TAKEN_OVER_AND_SWEPT);
+            return Optional.empty();
+        }
+        return Optional.of(Invariant.NO_LEFTOVERS.broken("the take-over has left " + left));
+    }
+}
