@@ -49,7 +49,7 @@ public final class MirrorAdmin {
      * @param groupsAtRisk after a failover, the groups that you must reset before their consumers start
      */
     public record Ending(
-            List<MirrorDescription.Partition> partitions, List<String> notes, List<GroupAtRisk> groupsAtRisk) {
+            List<MirrorDescription.Partition> partitions, List<String> notes, List<GroupToRewind> groupsAtRisk) {
         public Ending(List<MirrorDescription.Partition> partitions, List<String> notes) {
             this(partitions, notes, List.of());
         }
@@ -61,7 +61,7 @@ public final class MirrorAdmin {
      * @param topics each is a name, or names some partitions as in {@code orders:0,2}
      * @param command the command that rewinds the group
      */
-    public record GroupAtRisk(String group, List<String> topics, String command) {}
+    public record GroupToRewind(String group, List<String> topics, String command) {}
 
     /**
      * The outcome of comparing a partition with its source.
@@ -184,7 +184,7 @@ public final class MirrorAdmin {
                 partitions(answer.getPartitionsList()),
                 answer.getNotesList(),
                 answer.getGroupsAtRiskList().stream()
-                        .map(group -> new GroupAtRisk(group.getGroup(), group.getTopicsList(), group.getCommand()))
+                        .map(group -> new GroupToRewind(group.getGroup(), group.getTopicsList(), group.getCommand()))
                         .toList());
     }
 

@@ -38,7 +38,7 @@ public sealed interface ChangeOverEvent {
         UNKNOWN
     }
 
-    /** A topic with a refusal may have been changed all the same, if only the answer was lost. */
+    /** The refusals are lasting, such as for a missing right. Other trouble fails the whole effect. */
     record Altered(SortedMap<String, String> refusals) implements ChangeOverEvent {}
 
     record EndsRead(SortedMap<TopicPartition, Long> stableOffsets, SortedMap<TopicPartition, Long> highWatermarks)

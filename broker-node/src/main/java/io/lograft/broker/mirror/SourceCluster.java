@@ -75,7 +75,7 @@ public interface SourceCluster extends AutoCloseable {
 
     CompletableFuture<Map<String, Settings>> settings(int broker, Collection<String> topics);
 
-    /** Sets a setting of a topic, or removes it if the value is empty. */
+    /** Sets a setting of a topic, or removes it if the value is empty. A lasting refusal has POLICY_VIOLATION. */
     CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value);
 
     /** The selected groups that this broker coordinates. */

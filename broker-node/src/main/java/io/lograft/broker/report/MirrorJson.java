@@ -65,7 +65,7 @@ public final class MirrorJson {
                 "groupsAtRisk",
                 ending.groupsAtRisk().stream()
                         .map(group -> Json.object(
-                                "group", group.group(), "topics", group.topics(), "command", group.command()))
+                                "name", group.group(), "topics", group.topics(), "rewindCommand", group.command()))
                         .toList());
     }
 

@@ -5,6 +5,7 @@ import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordHeader;
 import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** One partition of a Kafka, as a {@code read_committed} fetch sees it, with the ways in which it loses records. */
-final class ModelSource {
+public final class ModelSource {
     private static final long PRODUCER = 77;
 
     private final List<RecordBatch> log = new ArrayList<>();
@@ -29,16 +30,16 @@ final class ModelSource {
     private long openOffset = -1;
     private int serial;
 
-    ModelSource(long start) {
+    public ModelSource(long start) {
         this.start = start;
         this.end = start;
     }
 
-    void write(int count, Compression codec) {
+    public void write(int count, Compression codec) {
         append(count, BatchOptions.idempotent(codec, 5, (short) 0, 0), visible);
     }
 
-    void writeInTransaction(int count) {
+    public void writeInTransaction(int count) {
         openOffset = openOffset < 0 ? end : openOffset;
         append(
                 count,
@@ -50,8 +51,9 @@ final class ModelSource {
     private void append(int count, BatchOptions options, Map<Long, String> values) {
         BatchBuilder builder = new BatchBuilder(Integer.MAX_VALUE);
         for (int i = 0; i < count; i++) {
+            RecordHeader id = new RecordHeader("id", Integer.toString(serial).getBytes(StandardCharsets.UTF_8));
             String value = "value " + serial++;
-            builder.append(1_000, new byte[] {1}, value.getBytes(StandardCharsets.UTF_8));
+            builder.append(1_000, new byte[] {1}, value.getBytes(StandardCharsets.UTF_8), List.of(id));
             values.put(end + i, value);
         }
         add(RecordBatch.of(builder.build(options)));
@@ -63,7 +65,7 @@ final class ModelSource {
         end = batch.nextOffset();
     }
 
-    void endTransaction(TransactionMarker.Outcome outcome) {
+    public void endTransaction(TransactionMarker.Outcome outcome) {
         if (openOffset < 0) {
             return;
         }
@@ -97,7 +99,7 @@ final class ModelSource {
         visible.headMap(start).clear();
     }
 
-    void electLeader() {
+    public void electLeader() {
         epochStarts.put(epochStarts.lastKey() + 1, end);
     }
 
@@ -111,7 +113,7 @@ final class ModelSource {
     }
 
     /** Up to so many batches, and the beginning of the next. */
-    SourceAnswer fetch(PartitionCopy.Place place, int batchCount) {
+    public SourceAnswer fetch(PartitionCopy.Place place, int batchCount) {
         if (place.offset() < start) {
             return new SourceAnswer.OutOfRange(start);
         }
@@ -137,16 +139,20 @@ final class ModelSource {
         return new SourceAnswer.Records(bytes, aborted, start, stableOffset(), end);
     }
 
-    long stableOffset() {
+    public long stableOffset() {
         return openOffset < 0 ? end : openOffset;
     }
 
-    long start() {
+    public long end() {
+        return end;
+    }
+
+    public long start() {
         return start;
     }
 
     /** The values that a consumer gets, by offset. */
-    SortedMap<Long, String> visible() {
+    public SortedMap<Long, String> visible() {
         return new TreeMap<>(visible.headMap(stableOffset()));
     }
 }

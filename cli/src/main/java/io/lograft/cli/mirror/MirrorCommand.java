@@ -185,8 +185,8 @@ public final class MirrorCommand extends NounCommand {
         }
 
         static Result result(CliContext context, MirrorAdmin.Ending answer) {
-            List<MirrorAdmin.GroupAtRisk> groups = answer.groupsAtRisk().stream()
-                    .map(group -> new MirrorAdmin.GroupAtRisk(
+            List<MirrorAdmin.GroupToRewind> groups = answer.groupsAtRisk().stream()
+                    .map(group -> new MirrorAdmin.GroupToRewind(
                             group.group(), group.topics(), context.againstThisCluster(group.command())))
                     .toList();
             MirrorAdmin.Ending ending = new MirrorAdmin.Ending(answer.partitions(), answer.notes(), groups);

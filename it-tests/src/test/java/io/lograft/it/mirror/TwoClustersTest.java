@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.Lograft;
+import io.lograft.client.MirrorAdmin;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.it.ClusterProcesses;
@@ -21,11 +22,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -197,12 +202,16 @@ class TwoClustersTest {
             assertThat(records(east.kafkaBootstrap(), "recreated")).hasSize(4);
             assertThat(lograft(west, "mirror verify old").orFail()).containsPattern("orders +0 +10 +0 +same");
             Path saved = directory.resolve("saved.jsonl");
-            assertThat(lograft(
-                                    east,
-                                    "mirror create back --reverse --save " + saved + " --from " + west.kafkaBootstrap())
-                            .orFail())
-                    .contains("saved 3 records");
+            old.admin().alterTopic("orders", Map.of("flush.mode", "os"), List.of());
+            Files.writeString(saved, "of another day");
+            String back = "mirror create back --reverse --save " + saved + " --from " + west.kafkaBootstrap();
+            assertThat(lograft(east, back).err()).contains("name a new file");
+            assertThat(old.admin().describeTopic("orders").configs()).doesNotContainKey("read.only");
+            Files.delete(saved);
+            assertThat(lograft(east, back).orFail()).contains("saved 3 records");
             assertThat(Files.readAllLines(saved)).hasSize(3).first().asString().contains("\"offset\":10");
+            assertThat(old.admin().describeTopic("orders").configs()).containsEntry("flush.mode", "os");
+            assertThat(directory.resolve("saved.jsonl.pending")).doesNotExist();
             awaitEnd(old, "back", "orders-0", 15);
             lograft(east, "mirror promote back").orFail();
             assertThat(records(east.kafkaBootstrap(), "orders"))
@@ -210,6 +219,74 @@ class TwoClustersTest {
                     .isEqualTo(records(west.kafkaBootstrap(), "orders"));
             write(east, "recreated", 1);
         }
+    }
+
+    @Test
+    void aKilledPromotionIsUndoneAndAFailoverSkipsNoInput() throws Exception {
+        lograft(east, "topic create results").orFail();
+        write(east, "orders", 10);
+        commit(east, "stage", new OffsetAndMetadata(2));
+        try (Lograft old = Lograft.connect(east.bootstrap());
+                Lograft cluster = Lograft.connect(west.bootstrap());
+                KafkaProducer<String, String> holder = MirrorChecks.producer(
+                        east.kafkaBootstrap(), Map.of("transactional.id", "t", "transaction.timeout.ms", "600000"))) {
+            holder.initTransactions();
+            lograft(west, "mirror create old --from " + east.kafkaBootstrap()).orFail();
+            awaitAll(cluster, "old", "mirroring");
+            Eventually.holds(
+                    PATIENCE,
+                    "the first offset is copied",
+                    () -> cluster.admin().groups().committed("stage").equals(Map.of(ORDERS, 2L)));
+            holder.beginTransaction();
+            holder.send(new ProducerRecord<>("results", 0, "t", "open")).get();
+            aKilledPromotionIsUndone(old);
+
+            write(east, "results", 8);
+            commit(east, "stage", new OffsetAndMetadata(10));
+            commit(east, "new stage", new OffsetAndMetadata(10));
+            awaitMirror(
+                    cluster,
+                    "old",
+                    "the new group is at risk",
+                    mirror -> mirror.notes().toString().contains("after a failover: new stage"));
+            east.kill(east.ids());
+
+            assertThat(lograft(west, "mirror failover old").orFail())
+                    .containsPattern("results +0 +failed-over +0 +9 +9")
+                    .contains("group reset-offsets 'new stage' --topic=orders --to-earliest --execute");
+            assertThat(cluster.admin().groups().committed("stage")).isEqualTo(Map.of(ORDERS, 2L));
+            assertThat(cluster.admin()
+                            .mirrors()
+                            .failOver("old", List.of(), PATIENCE)
+                            .groupsAtRisk())
+                    .extracting(MirrorAdmin.GroupToRewind::group)
+                    .containsExactly("new stage");
+            holder.close(Duration.ZERO);
+        }
+    }
+
+    /** The open transaction keeps the promotion from completing. Its client goes away too, or it would repeat the call. */
+    private void aKilledPromotionIsUndone(Lograft old) throws Exception {
+        CompletableFuture<?> promotion;
+        try (Lograft operator = Lograft.connect(west.bootstrap())) {
+            promotion =
+                    CompletableFuture.runAsync(() -> operator.admin().mirrors().promote("old", List.of(), PATIENCE));
+            Eventually.holds(PATIENCE, "the source is read-only", () -> readOnlyCount(old) == 2);
+            west.kill(west.ids());
+        }
+        assertThatThrownBy(promotion::join).isInstanceOf(CompletionException.class);
+        west.restart(west.ids());
+        Eventually.holds(PATIENCE, "the source is writable again", () -> readOnlyCount(old) == 0);
+        Eventually.holds(
+                PATIENCE,
+                "the undoing is an event",
+                () -> lograft(west, "cluster events").out().contains("has undone an unfinished promotion"));
+    }
+
+    private static long readOnlyCount(Lograft cluster) {
+        return Stream.of("orders", "results")
+                .filter(topic -> cluster.admin().describeTopic(topic).configs().containsKey("read.only"))
+                .count();
     }
 
     private void aRecreatedTopicFailsAndIsCopiedAgainOnRequest(Lograft cluster) throws Exception {

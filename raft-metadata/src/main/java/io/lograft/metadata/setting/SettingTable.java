@@ -454,8 +454,9 @@ public final class SettingTable {
 
     public static final Setting<Boolean> TIERS_NEW_TOPICS = broker(REMOTE, "log.remote.storage.enable", flag())
             .byDefault(false)
-            .described("If true, a topic that a client creates gets remote.storage.enable=true, unless the request sets"
-                    + " that itself. Existing topics do not change. Give all brokers the same value.");
+            .described(
+                    "If true, a topic that a client or a mirror creates gets remote.storage.enable=true, unless the request sets"
+                            + " that itself. Existing topics do not change. Give all brokers the same value.");
 
     public static final Setting<Long> LOCAL_RETENTION_MS = broker(REMOTE, "log.local.retention.ms", longsFrom(-2))
             .topicKey("local.retention.ms")

@@ -6,6 +6,7 @@ import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -231,7 +233,17 @@ public final class KafkaSourceCluster implements SourceCluster {
         return ask(broker, new IncrementalAlterConfigsRequest.Builder(request), IncrementalAlterConfigsResponse.class)
                 .thenAccept(response -> response.data()
                         .responses()
-                        .forEach(result -> check(result.errorCode(), "a change of " + key + " of topic " + topic)));
+                        .forEach(result ->
+                                checkAltered(result.errorCode(), "a change of " + key + " of topic " + topic)));
+    }
+
+    private static void checkAltered(short errorCode, String asked) {
+        Errors error = Errors.forCode(errorCode);
+        boolean mayPass = error.exception() instanceof RetriableException && error != Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        if (error != Errors.NONE && !mayPass) {
+            throw new MirrorException(ErrorCode.POLICY_VIOLATION, refusal(error, asked));
+        }
+        check(errorCode, asked);
     }
 
     @Override

@@ -150,7 +150,10 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         return offsetSync
                 .commitReached(copies)
                 .thenCompose(outcome -> offsetSync.groupsAtRisk(copies).thenCompose(atRisk -> {
-                    commitAtMs = outcome.behind().isEmpty() ? NEVER : nowMs() + COMMIT_RETRY_MS;
+                    commitAtMs =
+                            outcome.behind().isEmpty() && outcome.readAtMs().isPresent()
+                                    ? NEVER
+                                    : nowMs() + COMMIT_RETRY_MS;
                     if (outcome.readAtMs().isEmpty()) {
                         // Only offsets that have passed the barrier prove that a group is safe again.
                         context.image()

@@ -9,6 +9,7 @@ import io.lograft.broker.service.LinkSettings;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -82,7 +83,7 @@ record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topi
         return Boolean.parseBoolean(settings.values().get(READ_ONLY)) ? Access.READ_ONLY : Access.WRITABLE;
     }
 
-    /** Changes one topic after the other, as long as that is still wanted. */
+    /** Changes one topic after the other, as long as that is still wanted. Fails for trouble that may pass. */
     CompletableFuture<ChangeOverEvent.Altered> setReadOnly(boolean isReadOnly, BooleanSupplier isWanted) {
         Optional<String> value = isReadOnly ? Optional.of("true") : Optional.empty();
         SortedMap<String, String> refusals = new TreeMap<>();
@@ -94,8 +95,11 @@ record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topi
                                         : CompletableFuture.failedFuture(
                                                 MirrorException.ofSource("another command has taken over")))
                                 .exceptionally(failure -> {
-                                    refusals.put(
-                                            topic, MirrorException.of(failure).getMessage());
+                                    MirrorException cause = MirrorException.of(failure);
+                                    if (cause.code() != ErrorCode.POLICY_VIOLATION) {
+                                        throw cause;
+                                    }
+                                    refusals.put(topic, cause.getMessage());
                                     return null;
                                 });
                     }
