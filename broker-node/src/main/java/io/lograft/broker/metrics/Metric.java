@@ -239,7 +239,8 @@ public enum Metric {
             Type.COUNTER,
             "lograft_ended_transactions",
             "Transactions that ended at this coordinator. The producer asks for commit and abort. The other"
-                    + " outcomes are aborts too: timeout, operator, and fenced by a new producer with the same id.",
+                    + " outcomes are aborts too: timeout, operator, fenced by a new producer with the same id, and"
+                    + " deletion of a topic with remote storage.",
             "outcome"),
     RESOLVED_TRANSACTIONS(
             Section.TRANSACTIONS,

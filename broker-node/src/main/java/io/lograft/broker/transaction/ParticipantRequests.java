@@ -25,7 +25,7 @@ final class ParticipantRequests {
             turn.replyConfirmed(requestId, ProducerRequests.notInTransaction(id.name, image, request.producer()));
             return;
         }
-        TransactionalIdImage grown = image.adding(request.participants(), turn.wallMs());
+        TransactionalIdImage grown = image.adding(request.participants(), turn.wallMs(), turn.topics());
         Optional<Refused> refusal = checkRoom(id, image, grown);
         if (refusal.isPresent()) {
             turn.reply(requestId, refusal.get());

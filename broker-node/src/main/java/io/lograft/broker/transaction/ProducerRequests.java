@@ -115,6 +115,18 @@ final class ProducerRequests {
             turn.replyConfirmed(requestId, nothingToEnd(request, image));
             return;
         }
+        Optional<String> lostTopic =
+                request.outcome() == Outcome.COMMIT ? image.open().flatMap(turn.topics()::lostBy) : Optional.empty();
+        if (lostTopic.isPresent()) {
+            turn.forceAbort(id, TransactionEnding.DELETION);
+            turn.reply(
+                    requestId,
+                    new Refused(
+                            ErrorCode.TRANSACTION_ABORTED,
+                            "the transaction of '" + id.name + "' was aborted, because topic " + lostTopic.get()
+                                    + " was deleted while it was open; a restore does not bring its records back"));
+            return;
+        }
         TransactionalIdImage ended = isOpen ? image.ending(request.outcome(), request.flow()) : image;
         // A V2 producer starts its sequences again after each answer, so it needs a new epoch even if nothing was open.
         grant(
@@ -165,8 +177,8 @@ final class ProducerRequests {
         if (image.isPredecessor(asking) && wasForced(image, asking)) {
             return new Refused(
                     ErrorCode.TRANSACTION_ABORTED,
-                    "the transaction of '" + name + "' was aborted, by an operator or because it was open for longer"
-                            + " than its timeout of " + image.timeoutMs() + " ms");
+                    "the transaction of '" + name + "' was aborted, by an operator, for a deleted topic, or because it"
+                            + " was open for longer than its timeout of " + image.timeoutMs() + " ms");
         }
         if (image.isPredecessor(asking) || image.producerIds().anyMatch(id -> id == asking.producerId())) {
             return fenced(name, asking);

@@ -11,5 +11,7 @@ public enum TransactionEnding {
     /** An operator aborted it. */
     OPERATOR,
     /** Its epoch was replaced, usually because another producer started with the same id. */
-    FENCED
+    FENCED,
+    /** One of its topics was deleted, and has been or may be restored without its records. */
+    DELETION
 }

@@ -37,13 +37,15 @@ public final class TransactionShard {
 
     private final TransactionSettings settings;
     private final long idBytesMax;
+    private final TopicLives topics;
     private final TransactionalIds ids = new TransactionalIds();
 
     /** The time of one call. */
     public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
 
     /** New ids are refused while the known ones take {@code idBytesMax} of memory. Loading takes all ids. */
-    public TransactionShard(TransactionSettings settings, long idBytesMax) {
+    public TransactionShard(TransactionSettings settings, long idBytesMax, TopicLives topics) {
+        this.topics = topics;
         this.idBytesMax = idBytesMax;
         this.settings = settings;
     }
@@ -67,7 +69,7 @@ public final class TransactionShard {
 
     /** All was replayed: the markers that are owed go again, and the deadlines start. */
     public void loaded(Clocks now, List<TransactionEffect> effects) {
-        TransactionTurn turn = new TransactionTurn(ids, settings, now, effects);
+        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
         for (TransactionalId id : ids.all()) {
             TransactionalIdImage image = id.stored();
             image.ended().forEach(ended -> id.owe(ended, effects));
@@ -86,7 +88,7 @@ public final class TransactionShard {
 
     /** Decides about a request. */
     public void handle(long requestId, TransactionRequest request, Clocks now, List<TransactionEffect> effects) {
-        TransactionTurn turn = new TransactionTurn(ids, settings, now, effects);
+        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
         switch (request) {
             case TransactionRequest.Resolve resolve ->
                 ParticipantRequests.resolve(
@@ -174,7 +176,7 @@ public final class TransactionShard {
 
     /** Time has passed: transactions time out, held answers are given up, and ids expire. */
     public void tick(Clocks now, List<TransactionEffect> effects) {
-        TransactionTurn turn = new TransactionTurn(ids, settings, now, effects);
+        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
         for (int i = 0; i < DUE_IN_A_TICK_MAX && ids.nextDueMs() <= now.nowMs(); i++) {
             TransactionalId id = ids.mostDue();
             id.refuseOverdue(now.nowMs(), effects);

@@ -9,18 +9,25 @@ import java.util.Optional;
 final class TransactionTurn {
     private final TransactionalIds ids;
     private final TransactionSettings settings;
+    private final TopicLives topics;
     private final TransactionShard.Clocks now;
     private final List<TransactionEffect> effects;
 
     TransactionTurn(
             TransactionalIds ids,
             TransactionSettings settings,
+            TopicLives topics,
             TransactionShard.Clocks now,
             List<TransactionEffect> effects) {
         this.ids = ids;
         this.settings = settings;
+        this.topics = topics;
         this.now = now;
         this.effects = effects;
+    }
+
+    TopicLives topics() {
+        return topics;
     }
 
     long wallMs() {

@@ -1,12 +1,16 @@
 package io.lograft.broker.transaction;
 
+import io.lograft.model.TopicId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
@@ -33,10 +37,21 @@ public record TransactionalIdImage(
         ended = List.copyOf(ended);
     }
 
-    /** The transaction that runs now. It has the image's producer and number. */
-    public record Open(long startedAtMs, List<Participant> participants) {
+    /**
+     * The transaction that runs now. It has the image's producer and number.
+     *
+     * @param restoredEpochs of those of its topics that had been restored before they joined it; see {@link TopicLives}
+     */
+    public record Open(long startedAtMs, List<Participant> participants, SortedMap<TopicId, Integer> restoredEpochs) {
         public Open {
             participants = List.copyOf(participants);
+            restoredEpochs = restoredEpochs.isEmpty()
+                    ? Collections.emptySortedMap()
+                    : Collections.unmodifiableSortedMap(new TreeMap<>(restoredEpochs));
+        }
+
+        public Open(long startedAtMs, List<Participant> participants) {
+            this(startedAtMs, participants, Collections.emptySortedMap());
         }
     }
 
@@ -99,10 +114,11 @@ public record TransactionalIdImage(
     }
 
     /** Adds participants to the open transaction, or begins the next one with them. */
-    TransactionalIdImage adding(Collection<Participant> added, long wallMs) {
-        Set<Participant> all = new LinkedHashSet<>(open.map(Open::participants).orElse(List.of()));
+    TransactionalIdImage adding(Collection<Participant> added, long wallMs, TopicLives topics) {
+        Open before = open.orElseGet(() -> new Open(wallMs, List.of()));
+        Set<Participant> all = new LinkedHashSet<>(before.participants());
         all.addAll(added);
-        Open grown = new Open(open.map(Open::startedAtMs).orElse(wallMs), List.copyOf(all));
+        Open grown = new Open(before.startedAtMs(), List.copyOf(all), topics.joining(before, added));
         return new TransactionalIdImage(
                 producer, predecessor, timeoutMs, endedNumber() + 1, Optional.of(grown), ended, updatedAtMs);
     }

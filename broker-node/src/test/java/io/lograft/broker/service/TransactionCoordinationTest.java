@@ -25,8 +25,10 @@ import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionFlow;
 import io.lograft.broker.transaction.TransactionOverview;
 import io.lograft.broker.transaction.TransactionReply;
+import io.lograft.broker.transaction.TransactionalProducerIds;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -51,6 +53,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -237,6 +240,61 @@ final class TransactionCoordinationTest {
         cluster.metadata.topic("orders", 6);
         granted(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION));
         assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_COMMIT);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTransactionThatLosesARestorableTopicCommitsNeitherRecordsNorOffsets(Afterwards afterwards) {
+        start();
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.STORED_PROCEDURES));
+        PartitionId tiered =
+                new PartitionId(cluster.createTopic("results", 1, Map.of("remote.storage.enable", "true")), 0);
+        writeAll(0, V2);
+        assertThat(cluster.await(write(tiered, batch(producer, 0, true), sent -> sent.inTransaction(ID, V2))))
+                .isEqualTo(ErrorCode.NONE);
+        assertThat(commitOffset(10, V2)).isInstanceOf(GroupReply.Committed.class);
+        cluster.deleteTopic("results");
+        if (afterwards == Afterwards.RECREATED) {
+            cluster.createTopic("results", 1);
+        } else if (afterwards == Afterwards.RESTORED) {
+            cluster.metadata.carryOut(
+                    new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(tiered.topic(), 0)));
+        }
+        cluster.restartAll();
+        coordinator = cluster.member(coordinatorId).transactions();
+
+        assertThat(cluster.await(coordinator.end(ID, producer, Outcome.COMMIT, V2, NO_CONNECTION)))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.TRANSACTION_ABORTED);
+
+        cluster.pass(1_000);
+        assertThat(state()).isEqualTo(TransactionOverview.State.COMPLETE_ABORT);
+        assertThat(stableOffsets()).containsOnly(2L);
+        GroupReply offsets = cluster.await(
+                groupLeader().groups().handle(new GroupRequest.FetchOffsets(GROUP), new CompletableFuture<>()));
+        assertThat(((GroupReply.Offsets) offsets).offsets()).isEmpty();
+    }
+
+    enum Afterwards {
+        STILL_DELETED,
+        RECREATED,
+        RESTORED
+    }
+
+    /** As in a restored cluster. The producer id names a partition that this cluster's topic will not have. */
+    @Test
+    void aLeaderEndsATransactionBeforeAnyProducerHasAskedForACoordinator() {
+        cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        PartitionId restored = new PartitionId(cluster.createTopic("orders", 1), 0);
+        ByteBuffer batch = batch(new ProducerEpoch(TransactionalProducerIds.of(15, 7), (short) 0), 0, true);
+        cluster.await(cluster.replica(restored)
+                .withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
+        cluster.restartAll();
+
+        cluster.pass(11_000);
+        cluster.openReplicas();
+        cluster.pass(6_000);
+
+        assertThat(cluster.replica(restored).view().lastStableOffset()).isEqualTo(2);
     }
 
     @Test

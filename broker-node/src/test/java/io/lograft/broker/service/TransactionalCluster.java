@@ -239,9 +239,13 @@ final class TransactionalCluster implements Clock {
     }
 
     TopicId createTopic(String name, int partitionCount) {
+        return createTopic(name, partitionCount, Map.of());
+    }
+
+    TopicId createTopic(String name, int partitionCount, Map<String, String> settings) {
         TopicId id = new TopicId(7, metadata.image().index());
         metadata.carryOut(new MetadataCommand.CreateTopic(
-                id, name, partitionCount, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
+                id, name, partitionCount, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false));
         openReplicas();
         return id;
     }

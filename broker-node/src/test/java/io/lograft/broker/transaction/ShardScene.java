@@ -31,6 +31,8 @@ final class ShardScene {
     /** The effects of the last call. */
     final List<TransactionEffect> effects = new ArrayList<>();
 
+    final Map<TopicId, TopicLives.Life> topics = new HashMap<>();
+
     TransactionShard shard;
     long wallMs = 1_700_000_000_000L;
     boolean isWallSound = true;
@@ -59,7 +61,8 @@ final class ShardScene {
     /** Another coordinator loads the log. */
     void failOver() {
         markers.clear();
-        shard = new TransactionShard(TransactionSettings.DEFAULT, idBytesMax);
+        shard = new TransactionShard(
+                TransactionSettings.DEFAULT, idBytesMax, topic -> Optional.ofNullable(topics.get(topic)));
         log.forEach(shard::replay);
         run(shard::loaded);
     }

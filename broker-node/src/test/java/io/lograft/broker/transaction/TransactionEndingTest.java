@@ -24,6 +24,11 @@ final class TransactionEndingTest {
             case TIMEOUT -> () -> scene.pass(ShardScene.TIMEOUT_MS);
             case OPERATOR -> () -> scene.send(new TransactionRequest.Abort(ShardScene.ID));
             case FENCED -> scene::init;
+            case DELETION ->
+                () -> {
+                    scene.topics.put(((Participant.Partition) A).id().topic(), new TopicLives.Life("orders", true, 0));
+                    scene.end(producer, Outcome.COMMIT, TransactionFlow.V2);
+                };
         };
 
         end.run();

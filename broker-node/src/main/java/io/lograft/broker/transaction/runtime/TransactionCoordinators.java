@@ -13,6 +13,7 @@ import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.transaction.Participant;
 import io.lograft.broker.transaction.ProducerEpoch;
+import io.lograft.broker.transaction.TopicLives;
 import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionOverview;
@@ -21,8 +22,10 @@ import io.lograft.broker.transaction.TransactionRequest;
 import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.TransactionShard;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.TopicId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -91,8 +94,8 @@ public final class TransactionCoordinators {
         MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
                 TransactionCore.KIND,
-                (partition, inbox) ->
-                        new TransactionCore(new TransactionShard(settings, idBytesMax()), inbox, markers, this::count),
+                (partition, inbox) -> new TransactionCore(
+                        new TransactionShard(settings, idBytesMax(), this::lifeOf), inbox, markers, this::count),
                 local.loops(),
                 local.isClockSound(),
                 cluster.image());
@@ -103,6 +106,15 @@ public final class TransactionCoordinators {
     /** One broker may come to lead all partitions, and their ids must then fit in half of its heap. */
     private long idBytesMax() {
         return Runtime.getRuntime().maxMemory() / 2 / cluster.topic().partitionCount();
+    }
+
+    private Optional<TopicLives.Life> lifeOf(TopicId id) {
+        ClusterImage image = cluster.image().get();
+        if (image.remote().isRestorable(id)) {
+            TopicRecord deleted = image.remote().deletedTopics().get(id).topic();
+            return Optional.of(new TopicLives.Life(deleted.name(), true, deleted.restoredEpoch()));
+        }
+        return image.topic(id).map(topic -> new TopicLives.Life(topic.name(), false, topic.restoredEpoch()));
     }
 
     private void count(TransactionEnding ending) {

@@ -8,17 +8,21 @@ import io.lograft.broker.transaction.TransactionDecision;
 import io.lograft.broker.transaction.TransactionRecord;
 import io.lograft.broker.transaction.TransactionalIdImage;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.proto.v1.DecisionValue;
 import io.lograft.proto.v1.EndedTransactionValue;
 import io.lograft.proto.v1.OpenTransactionValue;
 import io.lograft.proto.v1.ParticipantValue;
 import io.lograft.proto.v1.ProducerEpochValue;
+import io.lograft.proto.v1.RestoredTopicValue;
 import io.lograft.proto.v1.TransactionLogKey;
 import io.lograft.proto.v1.TransactionalIdValue;
 import io.lograft.record.TransactionMarker.Outcome;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The records of {@code __transaction_state} as keys and values; see {@code transaction_log.proto}. */
 public final class TransactionRecordCodec {
@@ -45,7 +49,8 @@ public final class TransactionRecordCodec {
         image.open()
                 .ifPresent(open -> value.setOpen(OpenTransactionValue.newBuilder()
                         .setStartedAtMs(open.startedAtMs())
-                        .addAllParticipants(values(open.participants()))));
+                        .addAllParticipants(values(open.participants()))
+                        .addAllRestoredTopics(values(open.restoredEpochs()))));
         for (TransactionalIdImage.Ended ended : image.ended()) {
             value.addEnded(EndedTransactionValue.newBuilder()
                     .setDecision(value(ended.decision()))
@@ -75,6 +80,15 @@ public final class TransactionRecordCodec {
 
     private static List<ParticipantValue> values(List<Participant> participants) {
         return participants.stream().map(TransactionRecordCodec::value).toList();
+    }
+
+    private static List<RestoredTopicValue> values(SortedMap<TopicId, Integer> restoredEpochs) {
+        return restoredEpochs.entrySet().stream()
+                .map(topic -> RestoredTopicValue.newBuilder()
+                        .setTopicId(WireBytes.topicId(topic.getKey()))
+                        .setRestoredEpoch(topic.getValue())
+                        .build())
+                .toList();
     }
 
     static ParticipantValue value(Participant participant) {
@@ -112,7 +126,7 @@ public final class TransactionRecordCodec {
                 value.getNumber(),
                 value.hasOpen()
                         ? Optional.of(new TransactionalIdImage.Open(
-                                open.getStartedAtMs(), participants(open.getParticipantsList())))
+                                open.getStartedAtMs(), participants(open.getParticipantsList()), restoredEpochs(open)))
                         : Optional.empty(),
                 value.getEndedList().stream()
                         .map(ended -> new TransactionalIdImage.Ended(
@@ -123,6 +137,13 @@ public final class TransactionRecordCodec {
                                 participants(ended.getOwedList())))
                         .toList(),
                 value.getUpdatedAtMs());
+    }
+
+    private static SortedMap<TopicId, Integer> restoredEpochs(OpenTransactionValue open) {
+        SortedMap<TopicId, Integer> epochs = new TreeMap<>();
+        open.getRestoredTopicsList()
+                .forEach(topic -> epochs.put(WireBytes.topicId(topic.getTopicId()), topic.getRestoredEpoch()));
+        return epochs;
     }
 
     static ProducerEpoch producer(ProducerEpochValue value) {

@@ -14,7 +14,9 @@ import io.lograft.model.TopicId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class TransactionRecordCodecTest {
@@ -28,7 +30,8 @@ final class TransactionRecordCodecTest {
                 Optional.of(old),
                 60_000,
                 1,
-                Optional.of(new TransactionalIdImage.Open(11, participants)),
+                Optional.of(
+                        new TransactionalIdImage.Open(11, participants, new TreeMap<>(Map.of(new TopicId(0, 0), 4)))),
                 List.of(
                         new TransactionalIdImage.Ended(
                                 new TransactionDecision(old, old.epoch(), 8, Outcome.COMMIT),
