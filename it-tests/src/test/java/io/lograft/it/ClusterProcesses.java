@@ -31,8 +31,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * printed. For one thread.
  */
 public final class ClusterProcesses implements AfterEachCallback {
-    /** The main class of a broker of versions 0.1.0 and 0.2.0. */
-    private static final String RELEASED_MAIN = "io.lograft.broker.app.BrokerMain";
+    /** The main class of a broker of versions 0.1.0 and 0.2.0, which had no jar for the command line. */
+    private static final String EARLY_MAIN = "io.lograft.broker.app.BrokerMain";
+
+    private static final String MAIN = "io.lograft.cli.broker.BrokerMain";
 
     /**
      * Most tests end before the optimising compiler has paid for its CPU time. Without it the JVM has a small code cache,
@@ -173,8 +175,8 @@ public final class ClusterProcesses implements AfterEachCallback {
 
     /** Has a broker run another version from its next start on. */
     public void use(int id, String classPath) {
-        classOptions.put(
-                id, classPath.equals(todaysClassPath()) ? todaysBroker() : List.of("-cp", classPath, RELEASED_MAIN));
+        String main = classPath.contains("lograft-cli.jar") ? MAIN : EARLY_MAIN;
+        classOptions.put(id, classPath.equals(todaysClassPath()) ? todaysBroker() : List.of("-cp", classPath, main));
     }
 
     /** Gives a broker settings of its own from its next start on. */
@@ -280,7 +282,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     /** Where the classes of today's broker are, and its main class. */
     private static List<String> todaysBroker() {
         List<String> words = new ArrayList<>(StartCaches.brokerClasses());
-        words.add("io.lograft.cli.broker.BrokerMain");
+        words.add(MAIN);
         return words;
     }
 
