@@ -6,6 +6,7 @@ import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;
@@ -88,7 +89,14 @@ final class ImageCatalog implements TopicCatalog {
             return OptionalLong.empty();
         }
         RemoteExtent uploaded = image.remote().log(partition).extent();
-        return OptionalLong.of(uploaded.endOfEpoch(leaderEpoch < 0 ? restoredEpoch - 1 : leaderEpoch));
+        int lastKept = leaderEpoch < 0 ? restoredEpoch - 1 : leaderEpoch;
+        // The coordinator may not have heard of an election. Each restore leaves an epoch out, so the next one is none.
+        for (EpochStart later : uploaded.epochs()) {
+            if (later.epoch() == lastKept + 1 && later.epoch() < restoredEpoch) {
+                lastKept++;
+            }
+        }
+        return OptionalLong.of(uploaded.endOfEpoch(lastKept));
     }
 
     @Override

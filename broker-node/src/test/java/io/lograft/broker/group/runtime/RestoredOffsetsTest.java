@@ -156,6 +156,17 @@ final class RestoredOffsetsTest {
     }
 
     @Test
+    void anOffsetStaysInTheEpochOfAnElectionThatItsCoordinatorHadMissed() throws IOException {
+        ask(commit(15));
+        upload(20, new EpochStart(0, 0), new EpochStart(1, 10));
+        deleteAndRestore();
+
+        failOver();
+
+        assertThat(offset()).isEqualTo(15);
+    }
+
+    @Test
     void offsetsThatAreCommittedAfterTheRestoreStay() throws IOException {
         deleteAndRestore();
         failOver();
