@@ -27,6 +27,10 @@ import java.util.concurrent.CompletableFuture;
  */
 enum CombinedMistake {
     NONE(null),
+    /** Only a broker's memory knows which topics of the source its promotion has made read-only. */
+    FREEZE_NOT_STORED(Invariant.FREEZE_IS_STORED),
+    /** A mirror takes a partition for copied although an open transaction holds records back. */
+    OFFSETS_IGNORE_OPEN_TRANSACTIONS(Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER),
     /** A refilled log leads without the outcomes that its objects show, so its open transactions are aborted. */
     UPLOADED_OUTCOMES_IGNORED(Invariant.C1),
     /** A cluster's restore takes a partition without a manifest for empty. */

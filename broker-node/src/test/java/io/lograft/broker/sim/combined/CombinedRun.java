@@ -57,6 +57,7 @@ final class CombinedRun {
                 new ExactlyOnceStage(this),
                 new GroupConsumers(this),
                 new QueueWork(this),
+                new Mirroring(this),
                 new Audits(this));
     }
 

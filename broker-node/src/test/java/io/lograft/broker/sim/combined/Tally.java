@@ -34,6 +34,13 @@ record Tally(Map<Tally.Event, Long> counts) {
         GROUP_CONTINUED_AFTER_LOSS(30),
         STAGE_REWOUND(50),
         TAIL_LOST,
+        SOURCE_FROZEN,
+        SOURCE_THAWED,
+        CHANGE_OVER_INTERRUPTED,
+        MIRROR_PROMOTED,
+        MIRROR_FAILED_OVER,
+        MIRRORED_OFFSET_HELD_BACK(50),
+        MIRRORED_GROUP_AT_RISK(200),
         PARTITION_AUDITED;
 
         /** Any so many seeds have it. */

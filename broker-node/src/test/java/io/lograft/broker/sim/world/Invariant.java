@@ -114,6 +114,20 @@ public enum Invariant {
     /** A stage has one committed result for each record of its input. */
     EXACTLY_ONCE,
 
+    // ---- mirrors
+    /** A copy has the source's committed records, at their offsets. */
+    COPY_EQUALS_SOURCE,
+    /** After a promotion the copy has all records and offsets of the source, and the source takes no more. */
+    PROMOTION_LOSES_NOTHING,
+    /** All topics of a promotion or failover become writable together. */
+    CHANGE_OVER_IS_WHOLE,
+    /** The metadata name each topic that an unfinished promotion has made read-only at the source. */
+    FREEZE_IS_STORED,
+    /** A failed promotion or failover is undone, and one that is repeated after the faults succeeds. */
+    CHANGE_OVER_ENDS,
+    /** After a failover, a group that is not named as at risk skips no input whose output is missing. */
+    NO_INPUT_SKIPPED_AFTER_FAILOVER,
+
     /** A check in the product's own code holds. */
     SELF_CHECK;
 

@@ -1,0 +1,179 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.broker.sim.world.SimulationFailure;
+import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.TopicLink;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.Isolation;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.EndMirrorResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/** Compares a mirror with its source: its metadata all the time, and its records and offsets after the change-over. */
+final class MirrorChecker {
+    private static final long LOOK_MS = 100;
+
+    /** A broker that was replaced while it was paused freezes too late, and needs a moment to notice. */
+    private static final long UNMENTIONED_MS_MAX = 15_000;
+
+    private final CombinedCluster cluster;
+    private final CombinedRun run;
+    private final MirrorSource source;
+    private final CombinedClient client;
+    private final Set<String> openAudits = new TreeSet<>();
+    private boolean hasAuditBegun;
+    private long mentionedAtMs;
+
+    MirrorChecker(CombinedCluster cluster, MirrorSource source) {
+        this.cluster = cluster;
+        this.run = cluster.run();
+        this.source = source;
+        this.client = new CombinedClient(cluster);
+    }
+
+    void watch() {
+        List<TopicLink> links = links();
+        long writable = links.stream().filter(link -> !link.isReadOnly()).count();
+        if (writable > 0 && writable < links.size()) {
+            run.fail(Invariant.CHANGE_OVER_IS_WHOLE, links.toString());
+        }
+        if (writable > 0 || progress().frozen().containsAll(source.frozen) || mentionedAtMs == 0) {
+            mentionedAtMs = run.world().nowMs();
+        } else if (run.world().nowMs() - mentionedAtMs > UNMENTIONED_MS_MAX) {
+            run.fail(Invariant.FREEZE_IS_STORED, source.frozen + " are read-only at the source, with " + progress());
+        }
+        cluster.after(LOOK_MS, this::watch);
+    }
+
+    /** True if nothing is left of the failed change-overs, or if one has succeeded without an answer. */
+    boolean isUndone() {
+        return progress().attempt().isEmpty()
+                && links().stream().noneMatch(link -> link.state() == TopicLink.State.STOPPING)
+                && (source.frozen.isEmpty() || links().stream().anyMatch(link -> !link.isReadOnly()));
+    }
+
+    /** Begins the final checks, and says which of them are still open. */
+    Optional<SimulationFailure> audit(EndMirrorResponse ending) {
+        if (!hasAuditBegun) {
+            hasAuditBegun = true;
+            boolean isPromoted = links().stream().anyMatch(link -> link.state() == TopicLink.State.PROMOTED);
+            run.tally().count(isPromoted ? Tally.Event.MIRROR_PROMOTED : Tally.Event.MIRROR_FAILED_OVER);
+            for (TopicPartition partition : source.partitions()) {
+                if (isPromoted) {
+                    requirePromoted(partition);
+                }
+                id(partition).ifPresent(id -> {
+                    openAudits.add(partition.toString());
+                    read(partition, id, 0, new TreeMap<>());
+                });
+            }
+            openAudits.add(source.group);
+            checkGroup(isPromoted, ending);
+        }
+        return openAudits.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Invariant.NOTHING_HANGS.broken("the audit of the mirror waits for " + openAudits));
+    }
+
+    private void requirePromoted(TopicPartition partition) {
+        long sourceEnd = source.log(partition).end();
+        if (end(partition) != sourceEnd || !source.frozen.contains(partition.topic())) {
+            run.fail(
+                    Invariant.PROMOTION_LOSES_NOTHING,
+                    partition + " ends at " + end(partition) + " here, and at " + sourceEnd + " at the source, where "
+                            + source.frozen + " are read-only");
+        }
+    }
+
+    private void read(TopicPartition partition, PartitionId id, long offset, SortedMap<Long, String> found) {
+        if (offset >= end(partition)) {
+            openAudits.remove(partition.toString());
+            // A later leader may bring back copied records that were not committed when the copy stopped.
+            SortedMap<Long, String> wanted = source.log(partition).visible().headMap(offset);
+            if (!found.equals(wanted)) {
+                run.fail(Invariant.COPY_EQUALS_SOURCE, partition + " has " + found + " instead of " + wanted);
+            }
+            return;
+        }
+        ReadStart start = new ReadStart(
+                offset, cluster.leaderEpoch(id).orElseThrow(), -1, ReadStart.Style.STREAM, Isolation.COMMITTED);
+        client.<Fetched>toLeader(id, (broker, at) -> broker.fetch(id, start), reply -> {
+            reply.ifPresent(fetched -> fetched.records().forEach(record -> found.put(record.offset(), record.value())));
+            long next = reply.map(Fetched::nextOffset).orElse(offset);
+            cluster.after(next > offset ? 0 : 200, () -> read(partition, id, next, found));
+        });
+    }
+
+    private void checkGroup(boolean isPromoted, EndMirrorResponse ending) {
+        GroupRequest.FetchOffsets request = new GroupRequest.FetchOffsets(source.group);
+        client.<GroupReply>toCoordinator(
+                InternalTopic.OFFSETS,
+                source.group,
+                (broker, at) -> broker.groups().fetchOffsets(request, new CompletableFuture<>()),
+                reply -> {
+                    if (reply.orElse(null) instanceof GroupReply.Offsets found) {
+                        openAudits.remove(source.group);
+                        checkOffset(
+                                id(source.input)
+                                        .map(id -> found.offsets().get(id))
+                                        .map(one -> one.offset()),
+                                isPromoted,
+                                ending);
+                    } else {
+                        cluster.after(200, () -> checkGroup(isPromoted, ending));
+                    }
+                });
+    }
+
+    private void checkOffset(Optional<Long> offset, boolean isPromoted, EndMirrorResponse ending) {
+        if (isPromoted && !offset.equals(source.committed())) {
+            run.fail(
+                    Invariant.PROMOTION_LOSES_NOTHING,
+                    source.group + " is at " + offset + " here, and at " + source.committed() + " at the source");
+        }
+        if (ending.getGroupsAtRiskCount() > 0) {
+            run.tally().count(Tally.Event.MIRRORED_GROUP_AT_RISK);
+        } else if (offset.isPresent() && source.outputEnd(offset.get()) > end(source.output)) {
+            run.fail(
+                    Invariant.NO_INPUT_SKIPPED_AFTER_FAILOVER,
+                    source.group + " continues at " + offset.get() + ", whose output ends at "
+                            + source.outputEnd(offset.get()) + ", and the copy ends at " + end(source.output));
+        } else if (offset.isPresent() && !offset.equals(source.committed())) {
+            run.tally().count(Tally.Event.MIRRORED_OFFSET_HELD_BACK);
+        }
+    }
+
+    /** Where the copied records end. */
+    private long end(TopicPartition partition) {
+        return id(partition)
+                .flatMap(id -> cluster.image().mirrors().link(id.topic()))
+                .map(link -> link.endOffsets().get(partition.partition()))
+                .orElse(0L);
+    }
+
+    /** Empty if the source has died before the topic was created here. */
+    private Optional<PartitionId> id(TopicPartition partition) {
+        return cluster.image()
+                .topic(partition.topic())
+                .map(topic -> new PartitionId(topic.id(), partition.partition()));
+    }
+
+    private List<TopicLink> links() {
+        return cluster.image().mirrors().linksOf(Mirroring.MIRROR);
+    }
+
+    private MirrorProgress progress() {
+        return cluster.image().mirrors().progress(Mirroring.MIRROR);
+    }
+}

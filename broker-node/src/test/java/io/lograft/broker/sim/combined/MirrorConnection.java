@@ -1,0 +1,186 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.ModelSource;
+import io.lograft.broker.mirror.PartitionCopy;
+import io.lograft.broker.mirror.SourceAnswer;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** A broker's connection to a {@link MirrorSource}. A request arrives even if its sender has died since, and answers get lost. */
+final class MirrorConnection implements SourceCluster {
+    private static final double LOSS_CHANCE = 0.01;
+    private static final double THROTTLE_CHANCE = 0.05;
+
+    private final CombinedCluster cluster;
+    private final SimWorld world;
+    private final MirrorSource source;
+    private final Queue<Runnable> arrived = new ArrayDeque<>();
+    private final List<CompletableFuture<?>> open = new ArrayList<>();
+
+    MirrorConnection(CombinedCluster cluster, MirrorSource source) {
+        this.cluster = cluster;
+        this.world = cluster.run().world();
+        this.source = source;
+    }
+
+    private <T> CompletableFuture<T> ask(int delayMsMax, Supplier<T> request) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        open.removeIf(CompletableFuture::isDone);
+        open.add(answer);
+        world.after(world.between(1, delayMsMax), () -> {
+            Optional<T> value = source.isUp() ? Optional.of(request.get()) : Optional.empty();
+            boolean isLost = value.isEmpty() || (!cluster.isHealed() && world.chance(LOSS_CHANCE));
+            arrived.add(() -> {
+                if (isLost) {
+                    answer.completeExceptionally(MirrorException.ofSource("the source does not answer"));
+                } else {
+                    answer.complete(value.get());
+                }
+            });
+        });
+        return answer;
+    }
+
+    private <T> CompletableFuture<T> ask(Supplier<T> request) {
+        return ask(20, request);
+    }
+
+    @Override
+    public CompletableFuture<SourceView> view() {
+        return ask(source::view);
+    }
+
+    @Override
+    public CompletableFuture<SourceView> view(Collection<String> topics) {
+        return ask(() -> {
+            SourceView view = source.view();
+            view.topics().keySet().retainAll(topics);
+            return view;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, SourceAnswer>> fetch(
+            int broker, List<Read> reads, int waitMs, int bytesMax) {
+        return ask(waitMs, () -> {
+                    boolean isThrottled = world.chance(THROTTLE_CHANCE);
+                    return answers(
+                            reads,
+                            read -> isThrottled
+                                    ? new SourceAnswer.Throttled()
+                                    : source.log(read.partition())
+                                            .fetch(
+                                                    new PartitionCopy.Place(read.offset(), read.lastEpoch()),
+                                                    world.between(1, 20)));
+                })
+                .exceptionally(failure -> answers(
+                        reads,
+                        read -> new SourceAnswer.Unavailable(
+                                MirrorException.of(failure).getMessage())));
+    }
+
+    private static Map<TopicPartition, SourceAnswer> answers(List<Read> reads, Function<Read, SourceAnswer> answer) {
+        Map<TopicPartition, SourceAnswer> answers = new TreeMap<>();
+        reads.forEach(read -> answers.put(read.partition(), answer.apply(read)));
+        return answers;
+    }
+
+    @Override
+    public CompletableFuture<Map<TopicPartition, Long>> offsets(
+            int broker, Collection<TopicPartition> partitions, Edge edge) {
+        return ask(() -> {
+            Map<TopicPartition, Long> offsets = new TreeMap<>();
+            partitions.forEach(partition -> offsets.put(partition, offset(source.log(partition), edge)));
+            return offsets;
+        });
+    }
+
+    private long offset(ModelSource log, Edge edge) {
+        return switch (edge) {
+            case LOG_START -> log.start();
+            case LAST_STABLE_OFFSET -> log.stableOffset();
+            case HIGH_WATERMARK ->
+                cluster.run().mistake() == CombinedMistake.OFFSETS_IGNORE_OPEN_TRANSACTIONS
+                        ? log.stableOffset()
+                        : log.end();
+        };
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Settings>> settings(int broker, Collection<String> topics) {
+        return ask(() -> {
+            Map<String, Settings> settings = new TreeMap<>();
+            for (String topic : topics) {
+                Map<String, String> values = new TreeMap<>();
+                values.put("read.only", Boolean.toString(source.frozen.contains(topic)));
+                values.put("retention.ms", "-1");
+                values.put("retention.bytes", "-1");
+                values.put("cleanup.policy", "delete");
+                settings.put(topic, new Settings(values, Set.of(), ""));
+            }
+            return settings;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> alter(int broker, String topic, String key, Optional<String> value) {
+        return ask(() -> {
+                    world.trace(() -> "SOURCE " + topic + " " + key + "=" + value);
+                    cluster.run()
+                            .tally()
+                            .count(value.isPresent() ? Tally.Event.SOURCE_FROZEN : Tally.Event.SOURCE_THAWED);
+                    return value.isPresent() ? source.frozen.add(topic) : source.frozen.remove(topic);
+                })
+                .thenAccept(hasChanged -> {});
+    }
+
+    @Override
+    public CompletableFuture<Map<String, GroupState>> groups(int broker, Predicate<String> selected) {
+        return ask(() -> source.committed()
+                .filter(offset -> selected.test(source.group))
+                .map(offset -> Map.of(
+                        source.group,
+                        new GroupState(
+                                true, Map.of(source.input, new Position(offset, "")), GroupState.Kind.CONSUMERS)))
+                .orElse(Map.of()));
+    }
+
+    @Override
+    public CompletableFuture<Acls> acls(int broker) {
+        return ask(() -> new Acls(List.of(), List.of(), List.of()));
+    }
+
+    @Override
+    public void poll(long waitMs) {
+        for (Runnable answer = arrived.poll(); answer != null; answer = arrived.poll()) {
+            answer.run();
+        }
+    }
+
+    @Override
+    public void wakeUp() {
+        // No poll waits here.
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(open)
+                .forEach(answer -> answer.completeExceptionally(MirrorException.ofSource("the connection was closed")));
+    }
+}

@@ -1,0 +1,190 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.mirror.runtime.MirrorContext;
+import io.lograft.broker.mirror.runtime.MirrorLoop;
+import io.lograft.broker.mirror.runtime.MirrorPeers;
+import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MirrorChange;
+import io.lograft.metadata.command.MirrorProgress.Attempt;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The product's {@link MirrorRuntime} in one process. Its calls to other brokers go through memory. */
+final class MirrorHost implements MirrorPeers {
+    private static final long TURN_MS = 40;
+    private static final long ANSWER_MS = 2_000;
+    private static final MirrorContext.Settings SETTINGS = new MirrorContext.Settings(
+            TopicDefaults.STANDARD,
+            Map.of("remote.storage.enable", "true", "remote.upload.interval.ms", "3000"),
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(1));
+
+    private final Mirroring part;
+    private final CombinedRun run;
+    private final SimWorld world;
+    private final CombinedBroker broker;
+    private final BrokerSession session;
+    private final EventLoop thread;
+    private final MirrorRuntime runtime;
+
+    MirrorHost(Mirroring part, CombinedRun run, CombinedBroker broker) {
+        this.part = part;
+        this.run = run;
+        this.world = run.world();
+        this.broker = broker;
+        SimProcess process = broker.process();
+        this.session = process.member().session();
+        this.thread = process.threads().loop("mirror", process.member().clocks());
+        this.runtime = MirrorRuntime.withoutThreads(
+                new MirrorContext(
+                        new State(process.brokerId(), session),
+                        this::submit,
+                        process.member().registry(),
+                        ReadSource.LOCAL,
+                        this,
+                        id -> Optional.empty(),
+                        address -> part.connect(),
+                        SETTINGS,
+                        process.member().clocks(),
+                        world::nextLong),
+                this::turnLater);
+        session.addListener((before, now, records) -> runtime.follow(now));
+    }
+
+    MirrorRuntime runtime() {
+        return runtime;
+    }
+
+    private void turnLater(MirrorLoop loop) {
+        var unused = thread.schedule(TURN_MS, () -> {
+            if (loop.turn()) {
+                turnLater(loop);
+            }
+        });
+    }
+
+    private CompletableFuture<CommandReply> submit(MetadataCommand command) {
+        if (run.mistake() == CombinedMistake.FREEZE_NOT_STORED
+                && command instanceof MetadataCommand.AlterMirror(MirrorChange.TakeStep step)) {
+            Attempt real = step.attempt();
+            Attempt forgetful = new Attempt(real.id(), real.broker(), real.step(), real.topics(), new TreeSet<>());
+            return session.submit(new MetadataCommand.AlterMirror(
+                    new MirrorChange.TakeStep(step.mirror(), step.replacedAttempt(), forgetful)));
+        }
+        return session.submit(command);
+    }
+
+    @Override
+    public CompletableFuture<ReportCopiesResponse> report(BrokerId id, String mirror) {
+        return call(id, other -> CompletableFuture.completedFuture(other.runtime.report(mirror)));
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, Long>> committed(String group) {
+        return atCoordinator(
+                        group,
+                        other -> other.broker
+                                .groups()
+                                .fetchOffsets(new GroupRequest.FetchOffsets(group), new CompletableFuture<>()))
+                .thenApply(reply -> {
+                    Map<PartitionId, Long> offsets = new TreeMap<>();
+                    ((GroupReply.Offsets) reply).offsets().forEach((id, offset) -> offsets.put(id, offset.offset()));
+                    return offsets;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceCluster.Position> offsets) {
+        GroupRequest.CommitOffsets request = new GroupRequest.CommitOffsets(
+                group,
+                GroupRequest.MemberRef.OUTSIDER,
+                offsets.entrySet().stream()
+                        .map(one -> new GroupRequest.OffsetCommit(
+                                one.getKey(), one.getValue().offset(), -1, ""))
+                        .toList());
+        return atCoordinator(group, other -> other.broker.groups().handle(request, new CompletableFuture<>()))
+                .thenAccept(reply -> ((GroupReply.Committed) reply).results().forEach(result -> {
+                    if (result.code() != ErrorCode.NONE) {
+                        throw new MirrorException(result.code(), result.message());
+                    }
+                }));
+    }
+
+    private CompletableFuture<GroupReply> atCoordinator(
+            String group, Function<MirrorHost, CompletableFuture<GroupReply>> request) {
+        return broker.groups()
+                .find(group)
+                .thenCompose(location -> switch (location) {
+                    case CoordinatorLocation.Found(BrokerId id) -> call(id, request);
+                    case CoordinatorLocation.Missing(ErrorCode code, String message) ->
+                        throw new MirrorException(code, message);
+                })
+                .thenApply(reply -> {
+                    if (reply instanceof GroupReply.Refused refused) {
+                        throw new MirrorException(refused.code(), refused.message());
+                    }
+                    return reply;
+                });
+    }
+
+    private <R> CompletableFuture<R> call(BrokerId id, Function<MirrorHost, CompletableFuture<R>> request) {
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        part.host(id.value())
+                .ifPresent(other -> other.broker.process().serve(() -> {
+                    var unused = request.apply(other).thenAcceptAsync(answer::complete, thread);
+                }));
+        var unused = thread.schedule(
+                ANSWER_MS,
+                () -> answer.completeExceptionally(
+                        new MirrorException(ErrorCode.UNAVAILABLE, "broker " + id + " does not answer")));
+        return answer;
+    }
+
+    /** A mirror does not ask who votes. */
+    private record State(BrokerId self, BrokerSession session) implements ClusterState {
+        @Override
+        public ClusterImage image() {
+            return session.image();
+        }
+
+        @Override
+        public Optional<BrokerId> controller() {
+            return session.controller();
+        }
+
+        @Override
+        public List<BrokerId> voters() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<BrokerId> configuredVoters() {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
