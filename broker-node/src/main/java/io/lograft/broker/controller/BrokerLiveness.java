@@ -182,7 +182,7 @@ public final class BrokerLiveness {
     }
 
     /**
-     * A probe was answered. Without an answer nothing needs to be said: the grace goes on.
+     * A probe was answered.
      *
      * @param brokerEpoch the epoch of the process that answered; if it is not the one probed, that one is gone
      */
@@ -191,6 +191,17 @@ public final class BrokerLiveness {
         if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
             tracked.mayBeUnheard &= brokerEpoch == broker.epoch();
             tracked.dueAt(brokerEpoch == broker.epoch() ? nowMs + settings.sessionTimeoutMs() : nowMs);
+        }
+    }
+
+    /**
+     * A probe got no answer in time. It is repeated until the broker is back or fenced: what held it up may also make
+     * the controller {@link #wasDeaf deaf}, and a dead broker would then keep its partitions for a session timeout.
+     */
+    public void unanswered(BrokerRef broker, List<LivenessEffect> effects) {
+        Tracked tracked = present(broker);
+        if (tracked != null && !tracked.hasStream && !tracked.isFenced) {
+            effects.add(new LivenessEffect.Probe(broker));
         }
     }
 

@@ -302,9 +302,17 @@ final class ControllerRuntime implements CommittedListener {
             case BrokerProbe.Finding.Answered answered ->
                 liveness.answered(broker, answered.response().getBrokerEpoch(), nowMs);
             case BrokerProbe.Finding.NobodyListens nobody -> liveness.absent(broker, nowMs);
-            case BrokerProbe.Finding.Silence silence -> {} // The grace goes on.
+            case BrokerProbe.Finding.Silence silence -> loop.schedule(TICK_MS, () -> probeAgain(broker));
         }
         tick();
+    }
+
+    private void probeAgain(BrokerRef broker) {
+        if (isController) {
+            List<LivenessEffect> effects = new ArrayList<>();
+            liveness.unanswered(broker, effects);
+            execute(effects);
+        }
     }
 
     /** Raises the metadata version, or says why that is not possible. */

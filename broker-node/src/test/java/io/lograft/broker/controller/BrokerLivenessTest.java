@@ -113,6 +113,30 @@ final class BrokerLivenessTest {
     }
 
     @Test
+    void aControllerThatWasTooBusyForItsProbeFindsTheClosedPortWithTheNextOne() {
+        openBoth();
+        liveness.broke(ONE, 100, effects);
+        liveness.wasDeaf(400, 1_000);
+        effects.clear();
+
+        liveness.unanswered(ONE, effects);
+        assertThat(effects).containsExactly(new LivenessEffect.Probe(ONE));
+        liveness.absent(ONE, 1_050);
+        assertThat(fencedAt(1_050)).containsExactly(ONE);
+    }
+
+    @Test
+    void aBrokerThatIsBackIsNotProbedAgain() {
+        openBoth();
+        liveness.broke(ONE, 100, effects);
+        liveness.opened(ONE, 200);
+        effects.clear();
+
+        liveness.unanswered(ONE, effects);
+        assertThat(effects).isEmpty();
+    }
+
+    @Test
     void aShortWaitForTheSocketsGivesNobodyMoreTime() {
         liveness.wasDeaf(3_000, 3_300);
         assertThat(fencedAt(3_000)).containsExactly(ONE, TWO);
