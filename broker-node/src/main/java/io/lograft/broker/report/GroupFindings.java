@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Why a group does not get on. Pure. */
 final class GroupFindings {
+    /** Twice the usual interval of commits. */
+    private static final Duration COMMIT_DUE = Duration.ofSeconds(10);
+
     private final GroupDescription now;
     private final List<Finding> findings = new ArrayList<>();
 
@@ -36,7 +39,7 @@ final class GroupFindings {
         findings.addUnread();
         findings.addRebalance(before, passed);
         findings.addLost(starts);
-        findings.addStuck(before, passed);
+        findings.addBehind(before, passed);
         findings.addSilentLeaders();
         return findings.findings;
     }
@@ -96,37 +99,108 @@ final class GroupFindings {
         }
     }
 
-    private void addStuck(GroupDescription before, Duration passed) {
-        Map<TopicPartition, OptionalLong> formerly =
-                before.partitions().stream().collect(Collectors.toMap(Partition::topicPartition, Partition::committed));
-        Map<String, List<Partition>> stuck = now.partitions().stream()
-                .filter(partition -> partition.memberId().isPresent()
-                        && isBehind(partition)
-                        && partition.committed().equals(formerly.get(partition.topicPartition())))
+    /** Looks at each member that has records to read in both samples. */
+    private void addBehind(GroupDescription before, Duration passed) {
+        Map<TopicPartition, Partition> formerly =
+                before.partitions().stream().collect(Collectors.toMap(Partition::topicPartition, Function.identity()));
+        Map<String, List<Change>> byMember = now.partitions().stream()
+                .filter(partition ->
+                        partition.memberId().isPresent() && formerly.containsKey(partition.topicPartition()))
                 .sorted(Comparator.comparing(
                                 (Partition partition) -> partition.lagTime().orElse(Duration.ZERO))
                         .reversed())
-                .collect(Collectors.groupingBy(partition -> partition.memberId().orElseThrow()));
-        Map<String, GroupDescription.Member> members = now.members().stream()
-                .collect(Collectors.toMap(GroupDescription.Member::memberId, Function.identity()));
-        stuck.forEach((id, partitions) -> {
-            boolean isOutOfCredit = members.containsKey(id) && members.get(id).isOutOfCredit();
-            findings.add(new Finding(
-                    "is stuck in "
-                            + Amount.some(partitions.stream()
-                                    .map(GroupFindings::standstill)
-                                    .toList()) + ": member " + id
-                            + (members.containsKey(id)
-                                    ? " at " + members.get(id).host()
-                                    : "")
-                            + (isOutOfCredit ? " is out of credit, and" : "") + " committed nothing there in the "
-                            + passed.toSeconds() + " s of this check",
-                    isOutOfCredit
-                            ? "its Subscribe stream gets no records until it gives back each response's credit_used;"
-                                    + " if it does that, it is busy with a record"
-                            : "check that consumer: it is busy with a record, or does not commit",
-                    partitions.stream().map(Partition::topicPartition).toList()));
+                .map(partition -> new Change(formerly.get(partition.topicPartition()), partition))
+                .collect(Collectors.groupingBy(change -> change.now().memberId().orElseThrow()));
+        byMember.forEach((id, changes) -> {
+            List<Change> waiting =
+                    changes.stream().filter(change -> change.isOverdue(passed)).toList();
+            List<Partition> standing = waiting.stream()
+                    .filter(change -> !change.hasCommitted())
+                    .map(Change::now)
+                    .toList();
+            if (changes.stream().noneMatch(Change::hasCommitted)) {
+                addStuck(id, standing, passed);
+            } else if (!standing.isEmpty()) {
+                addPassedOver(id, standing, passed);
+            } else {
+                addSlow(id, waiting, passed);
+            }
         });
+    }
+
+    /** A partition in both samples. */
+    private record Change(Partition before, Partition now) {
+        boolean hasCommitted() {
+            return !now.committed().equals(before.committed());
+        }
+
+        /** Whether a consumer that keeps up would have committed the next record by now. */
+        boolean isOverdue(Duration passed) {
+            return isBehind(before)
+                    && isBehind(now)
+                    && (now.lagTime().orElse(COMMIT_DUE).compareTo(COMMIT_DUE) >= 0
+                            || (!hasCommitted() && passed.compareTo(COMMIT_DUE) >= 0));
+        }
+
+        long lagGrowth() {
+            return now.lag().orElse(0) - before.lag().orElse(0);
+        }
+    }
+
+    private void addStuck(String id, List<Partition> partitions, Duration passed) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        boolean isOutOfCredit =
+                member(id).filter(GroupDescription.Member::isOutOfCredit).isPresent();
+        findings.add(new Finding(
+                "is stuck in " + standstills(partitions) + ": " + named(id)
+                        + (isOutOfCredit ? " is out of credit, and" : "") + " committed nothing there in the "
+                        + passed.toSeconds() + " s of this check",
+                isOutOfCredit
+                        ? "its Subscribe stream gets no records until it gives back each response's credit_used;"
+                                + " if it does that, it is busy with a record"
+                        : "check that consumer: it is busy with the records of its last poll, or does not commit",
+                partitions.stream().map(Partition::topicPartition).toList()));
+    }
+
+    /** A slow consumer works through the records that it has fetched of one partition, while the others wait. */
+    private void addPassedOver(String id, List<Partition> partitions, Duration passed) {
+        findings.add(new Finding(
+                "is behind in " + standstills(partitions) + ": " + named(id)
+                        + " committed only in its other partitions in the " + passed.toSeconds() + " s of this check",
+                "if the consumer is only slow, make it faster or add members; otherwise it has paused these"
+                        + " partitions, or cannot decode their next record",
+                partitions.stream().map(Partition::topicPartition).toList()));
+    }
+
+    private void addSlow(String id, List<Change> changes, Duration passed) {
+        long growth = changes.stream().mapToLong(Change::lagGrowth).sum();
+        if (growth > 0) {
+            List<TopicPartition> partitions = changes.stream()
+                    .map(change -> change.now().topicPartition())
+                    .toList();
+            findings.add(new Finding(
+                    "is slower than its producers in " + Amount.some(partitions) + ": " + named(id)
+                            + " commits, but its lag grew by " + Amount.of(growth, "record") + " in the "
+                            + passed.toSeconds() + " s of this check",
+                    "make the consumer faster, or add members, and partitions for them",
+                    partitions));
+        }
+    }
+
+    private Optional<GroupDescription.Member> member(String id) {
+        return now.members().stream()
+                .filter(member -> member.memberId().equals(id))
+                .findFirst();
+    }
+
+    private String named(String id) {
+        return "member " + id + member(id).map(member -> " at " + member.host()).orElse("");
+    }
+
+    private static String standstills(List<Partition> partitions) {
+        return Amount.some(partitions.stream().map(GroupFindings::standstill).toList());
     }
 
     /** The partition with its committed offset, and the age of the record that waits there. */

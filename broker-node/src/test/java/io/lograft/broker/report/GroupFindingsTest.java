@@ -64,6 +64,46 @@ class GroupFindingsTest {
                         + " 10.0.0.7 committed nothing there in the 5 s of this check");
     }
 
+    private static GroupDescription.Partition owned(int number, long committed, long end, int waitedSeconds) {
+        return new GroupDescription.Partition(
+                new TopicPartition("orders", number),
+                OptionalLong.of(committed),
+                OptionalLong.of(end),
+                OptionalLong.of(end - committed),
+                Optional.of(Duration.ofSeconds(waitedSeconds)),
+                Optional.of("m-1"),
+                Optional.empty());
+    }
+
+    @Test
+    void aMemberThatCommitsInAnotherPartitionIsNotStuck() {
+        GroupDescription before = group("Stable", true, owned(0, 40, 100, 55), owned(1, 10, 100, 55));
+        GroupDescription now = group("Stable", true, owned(0, 40, 110, 60), owned(1, 20, 110, 55));
+        assertThat(explained(before, now, 0))
+                .singleElement()
+                .asString()
+                .startsWith("is behind in orders-0 at offset 40")
+                .contains("committed only in its other partitions");
+    }
+
+    @Test
+    void aMemberWhoseLagGrowsWhileItCommitsIsSlow() {
+        assertThat(explained(
+                        group("Stable", true, owned(0, 40, 100, 58)), group("Stable", true, owned(0, 50, 140, 60)), 0))
+                .containsExactly("is slower than its producers in orders-0: member m-1 at 10.0.0.7 commits, but its lag"
+                        + " grew by 30 records in the 5 s of this check");
+    }
+
+    @Test
+    void recordsThatWaitForTheNextCommitAreNoFinding() {
+        GroupDescription now = group("Stable", true, owned(0, 40, 100, 6));
+        assertThat(explained(group("Stable", true, owned(0, 40, 45, 1)), now, 0))
+                .isEmpty();
+        assertThat(explained(group("Stable", true, owned(0, 40, 40, 0)), group("Stable", true, read(40, true)), 0))
+                .as("old records that were written just now")
+                .isEmpty();
+    }
+
     @Test
     void aMemberThatIsOutOfCreditIsNamed() {
         GroupDescription.Member member = new GroupDescription.Member(
