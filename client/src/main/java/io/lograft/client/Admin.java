@@ -124,6 +124,14 @@ public final class Admin {
         return topics.createTopic(topic);
     }
 
+    /**
+     * Creates a topic unless one has its name, so that a program can call this at each start. Returns false for a topic
+     * that exists, whose partitions and settings stay as they are.
+     */
+    public boolean createTopicIfAbsent(NewTopic topic) {
+        return join(topics.createTopicIfAbsent(topic));
+    }
+
     /** Deletes a topic with all its records. */
     public void deleteTopic(String name) {
         join(deleteTopicAsync(name));

@@ -203,7 +203,7 @@ public final class Lograft implements AutoCloseable {
         return consumer;
     }
 
-    /** A worker of a queue, with defaults. It joins the queue when it subscribes. */
+    /** A worker of a queue, with defaults. It joins the queue when it subscribes, or first asks for records. */
     public QueueConsumer queue(String name) {
         return queue(name, QueueOptions.defaults());
     }

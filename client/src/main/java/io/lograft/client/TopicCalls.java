@@ -50,6 +50,23 @@ final class TopicCalls {
                         : CompletableFuture.completedFuture(AdminReplies.listing(result)));
     }
 
+    /** It looks first, because a user who may use a topic often may not create one. */
+    CompletableFuture<Boolean> createTopicIfAbsent(NewTopic topic) {
+        return isDone(describeTopic(topic.name()), ErrorCode.UNKNOWN_TOPIC)
+                .thenCompose(exists -> exists
+                        ? CompletableFuture.completedFuture(false)
+                        : isDone(createTopic(topic), ErrorCode.TOPIC_ALREADY_EXISTS));
+    }
+
+    /** False if the call is refused with this code. Any other failure stays one. */
+    private static CompletableFuture<Boolean> isDone(CompletableFuture<?> call, ErrorCode refusal) {
+        return call.thenApply(answer -> true)
+                .exceptionallyCompose(
+                        failure -> failure.getCause() instanceof LograftException refused && refused.code() == refusal
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
     /** A topic that was made by an attempt whose answer did not come. */
     private CompletableFuture<TopicListing> listed(String name) {
         return listTopics()

@@ -210,6 +210,21 @@ class QueueWorkersTest {
         cluster.queues().delete("plain");
     }
 
+    @Test
+    void aWorkerThatNamesNoTopicsRenewsItsLeases() {
+        cluster.queues().create(NewQueue.of("renewed", "jobs").withSetting("share.record.lock.duration.ms", "3000"));
+        cluster.producer().send(ProducerRecord.of("jobs", "long")).join();
+
+        try (QueueConsumer holder = cluster.queue("renewed").renewLeases();
+                QueueConsumer other = cluster.queue("renewed")) {
+            var held = holder.receive(WAIT).get(0);
+            assertThat(other.receive(Duration.ofSeconds(6))).isEmpty();
+            assertThat(held.ack()).succeedsWithin(WAIT);
+        }
+        awaitEmpty("renewed");
+        cluster.queues().delete("renewed");
+    }
+
     private void awaitEmpty(String queue) {
         Eventually.holds(
                 WAIT,

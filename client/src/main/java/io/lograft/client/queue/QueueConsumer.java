@@ -51,6 +51,7 @@ public final class QueueConsumer implements AutoCloseable {
     private volatile WorkerRuntime runtime;
     private volatile boolean isClosing;
     private HandlerThreads handlers;
+    private boolean isRenewing;
 
     /** Makes the application's view of a record. */
     public interface Records {
@@ -68,7 +69,7 @@ public final class QueueConsumer implements AutoCloseable {
 
     /**
      * Joins the queue, once. Without topics, the worker reads those that the queue has now. A queue that does not exist
-     * is created with the defaults of {@link NewQueue}.
+     * is created with the defaults of {@link NewQueue}. A worker that names no topics can leave this call out.
      */
     public QueueConsumer subscribe(String... topics) {
         return subscribe(List.of(topics));
@@ -91,6 +92,9 @@ public final class QueueConsumer implements AutoCloseable {
                 options.hasReceipts,
                 new WorkerSettings.Memory(memory::tryTake, memory::release, memory.bytesMax()));
         WorkerRuntime started = new WorkerRuntime(session, settings, QueueCalls::exception);
+        if (isRenewing) {
+            started.renewByItself();
+        }
         started.start(queues.timeoutMs());
         runtime = started;
         return this;
@@ -137,7 +141,11 @@ public final class QueueConsumer implements AutoCloseable {
     private WorkerRuntime subscribed() {
         checkMayBlock();
         if (runtime == null) {
-            throw new IllegalStateException("the worker has not subscribed");
+            synchronized (this) {
+                if (runtime == null) {
+                    subscribe();
+                }
+            }
         }
         return runtime;
     }
@@ -155,9 +163,12 @@ public final class QueueConsumer implements AutoCloseable {
         }
     }
 
-    /** From now on, the leases of received records are renewed until they are settled or the worker is closed. */
-    public QueueConsumer renewLeases() {
-        subscribed().renewByItself();
+    /** From now on, the leases of received records are renewed until they are settled or the worker is closed. Call it before or after subscribing. */
+    public synchronized QueueConsumer renewLeases() {
+        isRenewing = true;
+        if (runtime != null) {
+            runtime.renewByItself();
+        }
         return this;
     }
 

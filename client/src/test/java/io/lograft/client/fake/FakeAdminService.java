@@ -57,6 +57,7 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
                     result.setFailure(FakeBroker.failure(ErrorCode.TOPIC_ALREADY_EXISTS, "it exists"));
                 } else {
                     cluster.createTopic(topic.getName(), Math.max(1, topic.getPartitionCount()));
+                    cluster.topics.get(topic.getName()).configs = topic.getConfigsMap();
                     result.setTopicId(WireBytes.topicId(cluster.topics.get(topic.getName()).id))
                             .setPartitionCount(Math.max(1, topic.getPartitionCount()))
                             .setReplicationFactor(1);

@@ -65,6 +65,7 @@ public final class FakeCluster implements AutoCloseable {
     static final class FakeTopic {
         final TopicId id;
         final List<FakePartition> partitions = new ArrayList<>();
+        Map<String, String> configs = Map.of();
 
         FakeTopic(TopicId id) {
             this.id = id;
@@ -264,8 +265,10 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     synchronized TopicDescription describe(String name, FakeTopic topic) {
-        TopicDescription.Builder description =
-                TopicDescription.newBuilder().setName(name).setTopicId(WireBytes.topicId(topic.id));
+        TopicDescription.Builder description = TopicDescription.newBuilder()
+                .setName(name)
+                .setTopicId(WireBytes.topicId(topic.id))
+                .putAllConfigs(topic.configs);
         for (int i = 0; i < topic.partitions.size(); i++) {
             FakePartition partition = topic.partitions.get(i);
             description.addPartitions(PartitionDescription.newBuilder()
