@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.TerminalText;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -11,17 +10,14 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The global options and the streams of a command.
  *
- * @param bootstrap brokers to ask first, {@code HOST:PORT,…}
- * @param given credentials that count instead of those in {@code security}
- * @param environment the process's environment variables
+ * @param choice the cluster to ask
+ * @param given credentials that count instead of those in {@link #security}
  * @param format how to print
  * @param tool what one of Kafka's tools prints instead
  * @param out results
@@ -29,10 +25,8 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param end for commands that have to finish something when a signal ends the process
  */
 public record CliContext(
-        String bootstrap,
-        Optional<Path> security,
+        ClusterChoice choice,
         Optional<Credentials> given,
-        Map<String, String> environment,
         OutputFormat format,
         ToolFormat tool,
         ResultStream out,
@@ -46,15 +40,29 @@ public record CliContext(
         return ((Main) spec.root().userObject()).context();
     }
 
-    /** Whether {@code --bootstrap} stands on the command line, before or after the command's name. */
-    public static boolean namesBootstrap(CommandSpec spec) {
-        return Stream.iterate(spec, Objects::nonNull, CommandSpec::parent)
-                .anyMatch(level -> level.commandLine().getParseResult().hasMatchedOption("--bootstrap"));
+    /** The brokers to ask first, {@code HOST:PORT,…}. */
+    public String bootstrap() {
+        return choice.bootstrap();
+    }
+
+    /** The directory of the client's files, for a secure cluster. */
+    public Optional<Path> security() {
+        return choice.security();
+    }
+
+    /** The process's environment variables. */
+    public Map<String, String> environment() {
+        return choice.environment();
+    }
+
+    /** Whether the command line names a cluster, by an address or a profile. */
+    public boolean namesCluster() {
+        return choice.bootstrapOption().or(choice::profileOption).isPresent();
     }
 
     /** Connects to the cluster; throws CliFailure with USAGE for addresses that are none. The caller closes it. */
     public Lograft connect() {
-        return connect(bootstrap, credentials());
+        return connect(bootstrap(), credentials());
     }
 
     /** The same without a context. */
@@ -66,19 +74,22 @@ public record CliContext(
 
     /** The same with the SDK's own timeouts, for runs that measure what applications get. */
     public Lograft connectWithSdkTimeouts() {
-        return Lograft.connect(options(bootstrap), credentials());
+        return Lograft.connect(options(bootstrap()), credentials());
     }
 
-    /** A command that begins with {@code lograft}, with {@code --bootstrap} if it would else ask another cluster. */
+    /** A command that begins with {@code lograft}, with options if it would else ask another cluster. */
     public String againstThisCluster(String command) {
-        return bootstrap.equals(environment.getOrDefault("LOGRAFT_BOOTSTRAP", "localhost:7400"))
-                ? command
-                : "lograft --bootstrap " + TerminalText.shellWord(bootstrap) + command.substring("lograft".length());
+        return "lograft" + choice.options() + command.substring("lograft".length());
     }
 
-    /** By {@code --security}. */
+    /** By {@code --security} or the profile. */
     public Credentials credentials() {
-        return given.or(() -> security.map(Credentials::of)).orElseGet(Credentials::none);
+        return given.or(() -> security().map(Credentials::of)).orElseGet(Credentials::none);
+    }
+
+    /** Throws CliFailure with USAGE for addresses that are none. */
+    public static void checkBootstrap(String bootstrap) {
+        options(bootstrap);
     }
 
     private static LograftOptions options(String bootstrap) {

@@ -10,6 +10,8 @@ import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.migration.KafkaCommand;
 import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
+import io.lograft.cli.profile.ProfileCommand;
+import io.lograft.cli.profile.ProfileStore;
 import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.remote.StorageCommand;
@@ -26,7 +28,6 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -66,20 +69,31 @@ public final class Main implements Callable<Integer> {
     /** The one that has to know all others. */
     private static final String COMPLETION = "completion";
 
+    private static final Pattern REFUSED =
+            Pattern.compile("UNAVAILABLE: no broker could answer; the last one asked, (\\S+): .*Connection refused.*");
+
     @Option(
             names = {"--bootstrap", "-b"},
             paramLabel = "HOST:PORT,…",
             scope = ScopeType.INHERIT,
             description =
-                    "Bootstrap brokers; one live broker is enough. Default: $LOGRAFT_BOOTSTRAP or localhost:7400.")
+                    "Bootstrap brokers; one live broker is enough. Default: $LOGRAFT_BOOTSTRAP, the profile in use, or localhost:7400.")
     private String bootstrap;
 
     @Option(
             names = "--security",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "The client's files for a secure cluster. Default: $LOGRAFT_SECURITY.")
+            description =
+                    "The client's files for a secure cluster. Default: $LOGRAFT_SECURITY, or those of the profile.")
     private String security;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            scope = ScopeType.INHERIT,
+            description = "The profile with the cluster's address and credentials. The variables are then ignored.")
+    private String profile;
 
     @Option(
             names = {"--output", "-o"},
@@ -123,6 +137,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("metadata", MetadataQuorumCommand::new);
         nouns.put("broker", BrokerCommand::new);
         nouns.put("security", SecurityCommand::new);
+        nouns.put("profile", ProfileCommand::new);
         nouns.put("local", LocalCommand::new);
         nouns.put("log", LogCommand::new);
         nouns.put("debug", DebugCommand::new);
@@ -192,7 +207,7 @@ public final class Main implements Callable<Integer> {
         CommandLine commandLine = new CommandLine(this);
         Map<String, Supplier<Object>> nouns = nouns();
         String asked = IntStream.range(0, args.length)
-                .filter(at -> at == 0 || !args[at - 1].equals("--security"))
+                .filter(at -> at == 0 || !List.of("--security", "--profile").contains(args[at - 1]))
                 .mapToObj(at -> args[at])
                 .filter(nouns::containsKey)
                 .findFirst()
@@ -260,26 +275,21 @@ public final class Main implements Callable<Integer> {
         };
     }
 
-    /** The brokers of a command line that names none. */
+    /** The brokers of one of Kafka's tools that names none. */
     public static String usualBootstrap(Map<String, String> environment) {
-        // A variable that is empty is one that was not set: compose files pass on ${NAME:-} so.
-        String usual = environment.getOrDefault("LOGRAFT_BOOTSTRAP", "");
-        return usual.isBlank() ? "localhost:7400" : usual;
+        return ClusterChoice.bootstrapVariable(environment).orElse(ClusterChoice.USUAL_BOOTSTRAP);
     }
 
     CliContext context() {
-        String address = bootstrap != null ? bootstrap : usualBootstrap(environment);
-        String files = security != null ? security : environment.getOrDefault(Credentials.VARIABLE, "");
-        return new CliContext(
-                address,
-                files.isBlank() ? Optional.empty() : Optional.of(Path.of(files)),
-                credentials,
+        // Kafka's tools bring their own credentials, which are not for the cluster of a profile.
+        ProfileStore profiles = new ProfileStore(credentials.isPresent() ? Map.of() : environment);
+        ClusterChoice choice = new ClusterChoice(
+                Optional.ofNullable(bootstrap),
+                Optional.ofNullable(security),
+                Optional.ofNullable(profile),
                 environment,
-                format,
-                tool,
-                out,
-                err,
-                end);
+                profiles::read);
+        return new CliContext(choice, credentials, format, tool, out, err, end);
     }
 
     private static int onWrongUsage(ParameterException e, String[] args) {
@@ -303,6 +313,9 @@ public final class Main implements Callable<Integer> {
     private String describe(Exception e) {
         if (e instanceof LograftException failure) {
             String message = oneLine(failure.getMessage());
+            if (isNoBrokerListening(message)) {
+                return "UNAVAILABLE: " + oneLine(context().choice().noBrokerAdvice());
+            }
             return isOtherPort(message)
                     ? "UNAVAILABLE: " + context().bootstrap()
                             + " is not the gRPC port of a broker (7400 by default), or the broker is older than this"
@@ -320,6 +333,16 @@ public final class Main implements Callable<Integer> {
             return "STORAGE_ERROR: " + oneLine(FileTrouble.text(trouble.getCause()));
         }
         return "INTERNAL: " + oneLine(e.toString());
+    }
+
+    /** Commands also connect to other clusters, and to brokers that the cluster has named. */
+    private boolean isNoBrokerListening(String message) {
+        Matcher refused = REFUSED.matcher(message);
+        return credentials.isEmpty()
+                && refused.matches()
+                && Stream.of(context().bootstrap().split(",", -1))
+                        .map(String::strip)
+                        .anyMatch(refused.group(1)::equals);
     }
 
     /** Recognises the errors that a client gets from the Raft port and the HTTP port. */

@@ -2,6 +2,7 @@ package io.lograft.cli;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueGroups;
+import io.lograft.broker.report.TerminalText;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
@@ -227,7 +228,13 @@ final class TopicCommand extends NounCommand {
     @Command(
             name = "delete",
             description = "Delete a topic with all its records.",
-            footer = {"", "Example:", "  lograft topic delete orders"})
+            footer = {
+                "",
+                "If it has remote.storage.enable=true, \"topic restore\" can bring it back for a while.",
+                "",
+                "Example:",
+                "  lograft topic delete orders"
+            })
     static final class Delete extends ClusterVerb {
         @Parameters(paramLabel = "NAME", description = "Name of the topic.")
         private String name;
@@ -238,12 +245,35 @@ final class TopicCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             boolean isGone = isOnlyExisting && find(cluster, name).isEmpty();
+            boolean isRestorable = !isGone && isUploaded(cluster);
             if (!isGone) {
                 cluster.admin().deleteTopic(name);
             }
             return Result.of(
-                    Json.object("deleted", isGone ? null : name),
-                    isGone ? "there is no topic " + name : "deleted topic " + name);
+                            Json.object("deleted", isGone ? null : name),
+                            isGone ? "there is no topic " + name : "deleted topic " + name)
+                    .then(() -> {
+                        if (isRestorable) {
+                            context.err()
+                                    .println("note: its uploaded records are kept for remote.storage.delete.delay.ms,"
+                                            + " a day by default; to undo this, run: "
+                                            + context.againstThisCluster(
+                                                    "lograft topic restore " + TerminalText.shellWord(name)));
+                        }
+                    });
+        }
+
+        private boolean isUploaded(Lograft cluster) {
+            try {
+                return Boolean.parseBoolean(
+                        cluster.admin().describeTopic(name).configs().get("remote.storage.enable"));
+            } catch (LograftException e) {
+                if (e.code() == ErrorCode.UNAVAILABLE) {
+                    throw e;
+                }
+                // A topic that cannot be described may still be deleted, and the deletion reports its own failure.
+                return false;
+            }
         }
     }
 

@@ -41,6 +41,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.diagnostics",
                     "io.lograft.cli.group",
                     "io.lograft.cli.mirror",
+                    "io.lograft.cli.profile",
                     "io.lograft.cli.queue",
                     "io.lograft.cli.reassign",
                     "io.lograft.cli.remote",

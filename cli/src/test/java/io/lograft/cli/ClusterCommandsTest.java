@@ -68,6 +68,18 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void aDeletionSaysIfItCanBeUndone() {
+        assertThat(run("topic", "create", "kept", "-c", "remote.storage.enable=true"))
+                .isZero();
+        assertThat(run("topic", "create", "plain")).isZero();
+
+        assertThat(run("topic", "delete", "kept")).isZero();
+        assertThat(err).endsWith("to undo this, run: lograft topic restore kept\n");
+        assertThat(run("topic", "delete", "plain")).isZero();
+        assertThat(err).isEmpty();
+    }
+
+    @Test
     void whatIsProducedIsConsumed() {
         fake.createTopic("orders", 2);
         input("a=1\nb=2\r\nno key\nä=ö\n");
@@ -336,7 +348,9 @@ class ClusterCommandsTest {
         fake.close();
 
         assertThat(run("topic", "list")).isEqualTo(1);
-        assertThat(err).startsWith("error: UNAVAILABLE: no broker could answer").contains("refused");
+        assertThat(err)
+                .startsWith("error: UNAVAILABLE: no broker answers at " + fake.bootstrap())
+                .contains("LOGRAFT_BOOTSTRAP (connection refused)", "--profile NAME");
     }
 
     /** What listens at a broker's HTTP port, and at its Raft port. */

@@ -191,6 +191,10 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "perf latency größe --records 10 --rate 1000 --warm-up 0", "ACKNOWLEDGED"),
                 new Row(Cluster.TOPICS, "perf join --runs 1", "first run"),
                 new Row(Cluster.TOPICS, "perf failover --dir DIR/keins", "DIR/keins holds no local cluster", 1),
+                new Row(Cluster.TOPICS, "profile create neu -b localhost:7400", "created profile neu"),
+                new Row(Cluster.TOPICS, "profile use größe", "using profile größe\n"),
+                new Row(Cluster.TOPICS, "profile list", "größe"),
+                new Row(Cluster.TOPICS, "profile delete größe", "deleted profile größe\n"),
                 new Row(Cluster.TOPICS, "completion", "complete -F"),
                 new Row(Cluster.TOPICS, "broker start --help", "Usage: lograft broker start"),
                 new Row(Cluster.TOPICS, "broker stop --help", "Usage: lograft broker stop"),
@@ -362,7 +366,7 @@ class EveryCommandTest {
         System.setIn(in);
         int status = Main.run(
                 args.toArray(String[]::new),
-                Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap()),
+                Map.of("LOGRAFT_BOOTSTRAP", fake.bootstrap(), "XDG_CONFIG_HOME", directory.toString()),
                 output == null ? outBytes : output,
                 new PrintStream(notes == null ? errBytes : notes, true, StandardCharsets.UTF_8));
         out = outBytes.toString(StandardCharsets.UTF_8);
@@ -374,6 +378,9 @@ class EveryCommandTest {
         taken = new ServerSocket(0);
         Path cluster = Files.createDirectories(directory.resolve("cluster"));
         Files.writeString(cluster.resolve("cluster.properties"), "brokers=1\nport=" + taken.getLocalPort() + "\n");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("lograft")).resolve("profiles.properties"),
+                "größe.bootstrap=localhost:7400\n");
         Files.writeString(directory.resolve("lög"), "1\n2\n");
         String assignment =
                 "{\"version\":1,\"partitions\":[{\"topic\":\"größe\",\"partition\":0,\"replicas\":[1,%d]}]}";

@@ -79,6 +79,11 @@ public record Shell(Path directory, Map<String, String> environment) {
                     .redirectInput(in.toFile())
                     .redirectOutput(out.toFile())
                     .redirectError(err.toFile());
+            if (String.join(" ", command).contains("bin/lograft") || environment.containsKey("LOGRAFT_BUILD")) {
+                // The profiles of the person who runs the tests name real clusters. Other programs, such as pip, keep
+                // their settings.
+                builder.environment().put("XDG_CONFIG_HOME", in + ".config");
+            }
             environment.forEach((name, value) -> {
                 if (value.isEmpty()) {
                     builder.environment().remove(name);

@@ -25,11 +25,11 @@ record BrokerArguments(Verb verb, Optional<Path> configFile, List<String> sets, 
     }
 
     static final String STOP_ASKS_NO_BROKER =
-            "broker stop takes no --bootstrap: it stops the broker of this machine that"
+            "broker stop takes no --bootstrap or --profile: it stops the broker of this machine that"
                     + " was started with the same -c FILE, and cannot stop a broker by its address";
 
     private static final Set<String> WITH_VALUE =
-            Set.of("-c", "--config", "--set", "-o", "--output", "-b", "--bootstrap");
+            Set.of("-c", "--config", "--set", "-o", "--output", "-b", "--bootstrap", "--profile");
 
     BrokerArguments {
         sets = List.copyOf(sets);

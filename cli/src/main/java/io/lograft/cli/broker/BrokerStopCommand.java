@@ -32,7 +32,7 @@ public final class BrokerStopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (CliContext.namesBootstrap(spec)) {
+        if (CliContext.of(spec).namesCluster()) {
             throw new CliFailure(CliFailure.USAGE, BrokerArguments.STOP_ASKS_NO_BROKER);
         }
         BrokerMain.takeOver(new BrokerArguments(

@@ -132,7 +132,7 @@ public final class LocalCommand implements Callable<Integer> {
                                             seconds));
                     out.println("Address: " + cluster.bootstrap());
                     kafka.ifPresent(address -> out.println("For Kafka clients: bootstrap.servers=" + address));
-                    if (!cluster.address(1).endsWith(":7400")) {
+                    if (!context.choice().isUsual(cluster.address(1))) {
                         out.println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
                     }
                     cluster.security().ifPresent(files -> {

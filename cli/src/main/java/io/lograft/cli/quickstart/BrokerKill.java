@@ -9,7 +9,9 @@ import java.util.function.IntPredicate;
  * own.
  */
 final class BrokerKill implements Callable<Long> {
-    private static final long POLL_MS = 5;
+    /** Each question takes CPU time from the brokers that are taking over. */
+    private static final long POLL_MS = 20;
+
     private static final long TIMEOUT_MS = 60_000;
 
     private final LocalCluster cluster;

@@ -21,47 +21,61 @@ final class LineWriter {
     /** Lines are bytes in whatever character set their file has; this one has a character for each byte. */
     static final Charset CHARSET = StandardCharsets.ISO_8859_1;
 
-    private final AckTally acks = new AckTally();
+    /** The lines are spread over this time. Sent at once, they would show how long a backlog takes, not a record. */
+    private static final double SECONDS = 10;
 
+    private static final double LINES_PER_SECOND_MIN = 400;
+
+    private final AckTally beforeKill = new AckTally();
+    private final AckTally fromKillOn = new AckTally();
+
+    private final String topic;
+    private final List<String> lines;
     private final LineKeys keys;
     private final Progress progress;
     private long tookMs;
 
-    LineWriter(LineKeys keys, Progress progress) {
+    LineWriter(String topic, List<String> lines, LineKeys keys, Progress progress) {
+        this.topic = topic;
+        this.lines = lines;
         this.keys = keys;
         this.progress = progress;
     }
 
     /**
-     * Writes all lines, and returns once all are acknowledged; throws the first failure.
+     * Writes all lines at a steady rate, and returns once all are acknowledged; throws the first failure.
      *
-     * @param atHalf run by this thread when half of the lines have been sent
+     * @param kill run by this thread when two thirds of the lines are acknowledged; it must not wait
      */
-    void write(Lograft cluster, String topic, List<String> lines, Runnable atHalf) {
+    void write(Lograft cluster, Runnable kill) {
         long startNs = System.nanoTime();
-        Iterator<String> left = lines.iterator();
+        int killAt = lines.size() * 2 / 3;
         try (Producer producer = cluster.producer()) {
-            new Pacer(startNs, 0).run(lines.size(), () -> bytes(left.next()), (number, value, dueNs, nowNs) -> {
-                if (number == lines.size() / 2) {
-                    atHalf.run();
-                }
-                byte[] mark = Long.toString(number).getBytes(StandardCharsets.US_ASCII);
-                byte[] key = keys.keyOf(lines.get((int) number))
-                        .map(LineWriter::bytes)
-                        .orElse(null);
-                producer.send(
-                        ProducerRecord.of(topic, key, value).withHeader(LINE_HEADER, mark),
-                        (written, failure) -> answered(dueNs, failure));
-            });
-            producer.flush();
+            write(producer, 0, killAt, beforeKill);
+            kill.run();
+            write(producer, killAt, lines.size(), fromKillOn);
         }
         tookMs = (System.nanoTime() - startNs) / 1_000_000;
+    }
+
+    private void write(Producer producer, int from, int to, AckTally acks) {
+        Iterator<String> left = lines.listIterator(from);
+        Pacer pacer = new Pacer(System.nanoTime(), Math.max(LINES_PER_SECOND_MIN, lines.size() / SECONDS));
+        pacer.run(to - from, () -> bytes(left.next()), (count, value, dueNs, nowNs) -> {
+            int number = from + (int) count;
+            byte[] mark = Integer.toString(number).getBytes(StandardCharsets.US_ASCII);
+            byte[] key = keys.keyOf(lines.get(number)).map(LineWriter::bytes).orElse(null);
+            producer.send(
+                    ProducerRecord.of(topic, key, value).withHeader(LINE_HEADER, mark),
+                    (written, failure) -> answered(acks, dueNs, failure));
+        });
+        producer.flush();
         if (acks.failedCount() > 0) {
             throw acks.firstFailure();
         }
     }
 
-    private synchronized void answered(long dueNs, LograftException failure) {
+    private synchronized void answered(AckTally acks, long dueNs, LograftException failure) {
         if (failure == null) {
             acks.acknowledged(dueNs, System.nanoTime());
         } else {
@@ -78,9 +92,19 @@ final class LineWriter {
         return tookMs;
     }
 
-    Outcome.Latency latency() {
-        Histogram latencyUs = acks.latenciesUs();
+    synchronized Outcome.Latencies latencies() {
+        Histogram all = new Histogram(beforeKill.latenciesUs().getNumberOfSignificantValueDigits());
+        all.add(beforeKill.latenciesUs());
+        all.add(fromKillOn.latenciesUs());
+        return new Outcome.Latencies(
+                latency(beforeKill.latenciesUs()), latency(fromKillOn.latenciesUs()), latency(all));
+    }
+
+    private static Outcome.Latency latency(Histogram latencyUs) {
         return new Outcome.Latency(
-                latencyUs.getValueAtPercentile(50), latencyUs.getValueAtPercentile(99), latencyUs.getMaxValue());
+                latencyUs.getTotalCount(),
+                latencyUs.getValueAtPercentile(50),
+                latencyUs.getValueAtPercentile(99),
+                latencyUs.getMaxValue());
     }
 }

@@ -13,16 +13,33 @@ import java.util.Map;
  * @param topic the topic that was written
  * @param lines the results for the lines
  * @param writeMs from the first line to the last acknowledgement
- * @param latency times from sending a line to its acknowledgement
+ * @param latencies times from sending a line to its acknowledgement
  * @param broker the results for the broker that was killed
  * @param reading the results for the group
  * @param faults the problems found; empty if every line came back exactly once and in order
  */
 record Outcome(
-        String topic, Lines lines, long writeMs, Latency latency, Broker broker, Reading reading, List<String> faults) {
+        String topic,
+        Lines lines,
+        long writeMs,
+        Latencies latencies,
+        Broker broker,
+        Reading reading,
+        List<String> faults) {
 
-    /** In microseconds. */
-    record Latency(long p50, long p99, long max) {}
+    /** The times of some lines, in microseconds. */
+    record Latency(long count, long p50, long p99, long max) {
+        String text() {
+            return count == 0 ? "no lines" : "p50 " + millis(p50) + ", p99 " + millis(p99) + ", longest " + millis(max);
+        }
+
+        Map<String, Object> json() {
+            return Json.object("records", count, "ackP50Us", p50, "ackP99Us", p99, "ackMaxUs", max);
+        }
+    }
+
+    /** The times of the lines that were sent before the broker was killed, of the others, and of all. */
+    record Latencies(Latency beforeKill, Latency fromKillOn, Latency all) {}
 
     /**
      * The lines of the file, each a record.
@@ -60,22 +77,18 @@ record Outcome(
 
     Table table() {
         Table table = new Table("WHAT", "RESULT");
+        table.row("lines written, acks=all", lines.count() + " in " + seconds(writeMs) + ", at a steady rate");
+        table.row("acknowledged before the kill", latencies.beforeKill().text());
         table.row(
-                "lines written, acks=all",
-                lines.count() + " in " + seconds(writeMs) + ", " + perSecond(writeMs) + " records/s");
+                "broker " + broker.id() + " killed",
+                "its partitions had new leaders after " + broker.leaderlessMs() + " ms");
+        table.row("acknowledged from the kill on", latencies.fromKillOn().text());
         table.row(
-                "acknowledged after",
-                "p50 " + millis(latency.p50()) + ", p99 " + millis(latency.p99()) + ", longest "
-                        + millis(latency.max()));
+                "one of two consumers killed",
+                "its partitions resumed after " + reading.takeOverMs() + " ms; "
+                        + Amount.of(lines.againCount(), "uncommitted line") + " read again");
         table.row(
-                "broker killed on the way",
-                broker.id() + "; longest time without a leader " + broker.leaderlessMs() + " ms");
-        table.row(
-                "member killed on the way",
-                "its partitions resumed after " + reading.takeOverMs() + " ms; " + Amount.of(lines.againCount(), "line")
-                        + " read again, which it had not committed");
-        table.row(
-                "lines read by the group of two",
+                "lines read by their group",
                 lines.count() + " in " + seconds(reading.tookMs()) + ", lag " + lines.lag());
         table.row("broker " + broker.id() + " started again", "in sync everywhere after " + seconds(broker.rejoinMs()));
         table.row(
@@ -93,9 +106,11 @@ record Outcome(
                 "keys", lines.keyCount(),
                 "writeMs", writeMs,
                 "writeRecordsPerSecond", perSecond(writeMs),
-                "ackP50Us", latency.p50(),
-                "ackP99Us", latency.p99(),
-                "ackMaxUs", latency.max(),
+                "ackP50Us", latencies.all().p50(),
+                "ackP99Us", latencies.all().p99(),
+                "ackMaxUs", latencies.all().max(),
+                "beforeKill", latencies.beforeKill().json(),
+                "fromKillOn", latencies.fromKillOn().json(),
                 "killedBroker", broker.id(),
                 "leaderlessMs", broker.leaderlessMs(),
                 "memberTakeOverMs", reading.takeOverMs(),

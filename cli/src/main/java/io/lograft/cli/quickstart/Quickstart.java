@@ -50,7 +50,7 @@ final class Quickstart {
         try (Lograft client = Lograft.connect(LograftOptions.of(cluster.bootstrap()), cluster.credentials());
                 Progress read = Progress.ofSteps("read", lines.size(), progress)) {
             String topic = createTopic(client);
-            int victim = describe(client, topic).partitions().get(0).leader();
+            int victim = victim(client, topic);
             try (LineGroup group = new LineGroup(client, topic, audit, keys, read, threads)) {
                 notes.println("A group of two reads it; one of them is a process of its own …");
                 group.start(cluster.bootstrap(), PARTITIONS);
@@ -64,7 +64,7 @@ final class Quickstart {
                         topic,
                         new Outcome.Lines(lines.size(), audit.keyCount(), audit.againCount(), lag),
                         written.writer().tookMs(),
-                        written.writer().latency(),
+                        written.writer().latencies(),
                         new Outcome.Broker(victim, written.leaderlessMs(), rejoin(client, topic, victim)),
                         new Outcome.Reading(readMs, takeOverMs),
                         audit.verdict());
@@ -72,6 +72,15 @@ final class Quickstart {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    /** A leader that is not the controller, so that every run shows the same kind of failure. */
+    private static int victim(Lograft client, String topic) {
+        int controller = client.admin().describeCluster().controllerId();
+        List<Integer> leaders = describe(client, topic).partitions().stream()
+                .map(TopicDescription.Partition::leader)
+                .toList();
+        return leaders.stream().filter(id -> id != controller).findFirst().orElse(controller);
     }
 
     /** The result of the writing; {@code leaderlessMs}: the longest time that a partition had no leader. */
@@ -86,8 +95,10 @@ final class Quickstart {
                 Progress written = Progress.ofSteps("written", lines.size(), progress)) {
             BrokerKill kill = new BrokerKill(cluster, victim, id -> leadsSomething(observer, topic, id));
             List<Future<Long>> killed = new ArrayList<>();
-            LineWriter writer = new LineWriter(keys, written);
-            writer.write(client, topic, lines, () -> {
+            LineWriter writer = new LineWriter(topic, lines, keys, written);
+            // Otherwise the time that the observer needs to connect would count as time without a leader.
+            describe(observer, topic);
+            writer.write(client, () -> {
                 notes.println("  kill -9 of broker " + victim + ", which leads partitions; writing continues");
                 killed.add(threads.submit(kill));
             });

@@ -83,7 +83,8 @@ public final class QuickstartCommand implements Callable<Integer> {
             out.println();
             out.print(outcome.table());
             if (!isOnce) {
-                String address = cluster.address(1).endsWith(":7400") ? "" : "--bootstrap " + cluster.address(1) + " ";
+                String address =
+                        context.choice().isUsual(cluster.address(1)) ? "" : "--bootstrap " + cluster.address(1) + " ";
                 out.println();
                 out.println("The cluster keeps running at " + cluster.bootstrap() + ". Try next:");
                 out.println("  bin/lograft " + address + "topic describe " + outcome.topic());

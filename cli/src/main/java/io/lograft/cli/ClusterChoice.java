@@ -1,0 +1,107 @@
+package io.lograft.cli;
+
+import io.lograft.broker.report.TerminalText;
+import io.lograft.cli.profile.Profile;
+import io.lograft.cli.profile.Profiles;
+import io.lograft.client.Credentials;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Which cluster a command asks, and with which credentials. The first of these counts:
+ *
+ * <ol>
+ *   <li>{@code --bootstrap} and {@code --security}
+ *   <li>{@code --profile}, beside which the variables are ignored
+ *   <li>the variables
+ *   <li>the profile in use, unless an address is named, so that its credentials go to no other cluster
+ *   <li>{@code localhost:7400}, without credentials
+ * </ol>
+ *
+ * @param profiles is called only if a profile is needed, so that a damaged file stops no other command
+ */
+public record ClusterChoice(
+        Optional<String> bootstrapOption,
+        Optional<String> securityOption,
+        Optional<String> profileOption,
+        Map<String, String> environment,
+        Supplier<Profiles> profiles) {
+    static final String USUAL_BOOTSTRAP = "localhost:7400";
+
+    /** The value of {@code LOGRAFT_BOOTSTRAP}. */
+    public static Optional<String> bootstrapVariable(Map<String, String> environment) {
+        return variable(environment, "LOGRAFT_BOOTSTRAP");
+    }
+
+    /** A variable that is empty is one that was not set: compose files pass on ${NAME:-} so. */
+    private static Optional<String> variable(Map<String, String> environment, String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+    }
+
+    String bootstrap() {
+        Optional<Profile> profile = profile();
+        return bootstrapOption
+                .or(() -> profile.map(Profile::bootstrap))
+                .or(() -> bootstrapVariable(environment))
+                .orElse(USUAL_BOOTSTRAP);
+    }
+
+    Optional<Path> security() {
+        if (securityOption.isPresent()) {
+            return securityOption.filter(files -> !files.isBlank()).map(Path::of);
+        }
+        return variable(environment, Credentials.VARIABLE)
+                .filter(files -> profileOption.isEmpty())
+                .map(Path::of)
+                .or(() -> profile().flatMap(Profile::security));
+    }
+
+    /** The profile that counts for this command. */
+    private Optional<Profile> profile() {
+        if (profileOption.isPresent()) {
+            return profileOption.map(profiles.get()::named);
+        }
+        return namesAddress() ? Optional.empty() : profiles.get().inUse();
+    }
+
+    private boolean namesAddress() {
+        return bootstrapOption.or(() -> bootstrapVariable(environment)).isPresent();
+    }
+
+    /** The options with which another command asks the same cluster, each after a space. */
+    String options() {
+        String profile = profileOption
+                .map(name -> " --profile " + TerminalText.shellWord(name))
+                .orElse("");
+        ClusterChoice withoutAddress =
+                new ClusterChoice(Optional.empty(), securityOption, profileOption, environment, profiles);
+        return withoutAddress.bootstrap().equals(bootstrap())
+                ? profile
+                : profile + " --bootstrap " + TerminalText.shellWord(bootstrap());
+    }
+
+    /** Whether a command that names no cluster asks this broker of this machine. */
+    public boolean isUsual(String localAddress) {
+        String usual = new ClusterChoice(Optional.empty(), Optional.empty(), Optional.empty(), environment, profiles)
+                .bootstrap();
+        return List.of(usual.replace("localhost:", "127.0.0.1:").split(",", -1)).contains(localAddress);
+    }
+
+    /** What to tell a user if no broker listens at the address. */
+    String noBrokerAdvice() {
+        String start = "no broker answers at " + bootstrap();
+        if (bootstrapOption.isPresent()) {
+            return start + " (connection refused); start the cluster, or correct --bootstrap";
+        }
+        Optional<String> source = profile()
+                .map(profile -> "profile " + profile.name())
+                .or(() -> bootstrapVariable(environment).map(address -> "LOGRAFT_BOOTSTRAP"));
+        return start
+                + source.map(name -> ", the address of " + name + " (connection refused); start that cluster")
+                        .orElse(" (connection refused); start a cluster with \"lograft local start\"")
+                + ", or name another with --bootstrap HOST:PORT or --profile NAME";
+    }
+}
