@@ -180,6 +180,39 @@ class InstalledCopyTest {
     }
 
     @Test
+    void thePackagePutsKafkasCommandsLastOnThePath() throws Exception {
+        String profile = Files.readString(packageRoot.resolve("etc/profile.d/lograft.sh"))
+                .replace("/usr/lib", packageRoot + "/usr/lib");
+        Shell login = new Shell(directory, ENVIRONMENT);
+
+        assertThat(login.run(LONG, "sh", "-c", profile + profile + "echo $PATH; kafka-topics.sh --version")
+                        .orFail())
+                .startsWith("/usr/bin:/bin:" + packageRoot + "/usr/lib/lograft/kafka-bin\nlograft ");
+        assertThat(packageRoot.resolve("usr/lib/lograft/kafka-bin/kafka-server-start.sh"))
+                .doesNotExist();
+        assertThat(packageRoot.resolve("etc/default/lograft")).content().contains("#LOGRAFT_HEAP_OPTS=");
+    }
+
+    @Test
+    void preparingInADirectoryThatCannotBeWrittenIsAnError() throws Exception {
+        Path home = unpack("copy");
+        String asAnyUser = System.getProperty("user.name").equals("root")
+                ? "setpriv --inh-caps=-all --bounding-set=-dac_override "
+                : "";
+        assertThat(home.toFile().setWritable(false)).isTrue();
+
+        Shell.Result result = new Shell(home, ENVIRONMENT)
+                .with("LOGRAFT_AOT", "")
+                .run(LONG, (asAnyUser + "bin/lograft --prepare").split(" ", -1));
+
+        assertThat(home.toFile().setWritable(true)).isTrue();
+        assertThat(result.status()).isOne();
+        assertThat(result.err())
+                .startsWith("error: STORAGE_ERROR: the start-up caches cannot be written to ")
+                .hasLineCount(1);
+    }
+
+    @Test
     void systemdFindsNoFaultInTheUnit() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "systemd is installed");
         Path copy = directory.resolve("lograft.service");
