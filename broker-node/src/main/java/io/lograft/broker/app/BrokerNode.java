@@ -56,6 +56,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -117,6 +118,7 @@ public final class BrokerNode implements AutoCloseable {
         BrokerNode node = new BrokerNode(reading, fatal);
         try {
             node.endpoints.start(
+                    node.sharedServices.leaderWaits(),
                     detail ->
                             node.insight.scrape(detail) + node.mirrors.runtime().metrics(),
                     node.console::addTo);
@@ -124,9 +126,10 @@ public final class BrokerNode implements AutoCloseable {
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             VoterPorts.checkRaftListener(node.config);
-            node.kafka.start(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
+            node.kafka.reserve(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
             VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
             node.controller.start(node.config.metadata().bootstrap());
+            node.kafka.openWhenUnfenced(node.systemThreads.workers("listeners", 1), fatal);
             node.member.start(announcer.roleKnown());
             if (node.config.storage().upkeep().cleaner().isEnabled()) {
                 node.compactor.start();
@@ -172,9 +175,9 @@ public final class BrokerNode implements AutoCloseable {
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
-        readiness.alsoAwaits(
-                controller::missing, () -> controller.obstacle(session.image().index()));
+        readiness.alsoAwaits(controller::missing, this::lastObstacle);
         session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
+        session.addListener(new StoredExcesses(LOG::warn));
         NodeGauges gauges = new NodeGauges(metrics, config, session);
         gauges.ofPartitions(member.registry());
         gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
@@ -232,12 +235,18 @@ public final class BrokerNode implements AutoCloseable {
                                 restores.service(),
                                 insight.diagnostics(),
                                 insight.historyService(),
-                                security.service(session::submit))),
+                                security.service(serviceParts.clientCommands()))),
                 member.peers(),
                 metrics,
                 readiness,
                 fatal);
         kafka = new KafkaEndpoints(config, session, endpoints);
+    }
+
+    /** What an unfenced broker still waits for; empty for nothing. */
+    private String lastObstacle() {
+        String ofVoter = controller.obstacle(session.image().index());
+        return ofVoter.isEmpty() ? kafka.obstacle() : ofVoter;
     }
 
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
@@ -304,6 +313,11 @@ public final class BrokerNode implements AutoCloseable {
                     }
 
                     @Override
+                    public CompletableFuture<Void> whenCaughtUp(long index) {
+                        return session.whenCaughtUp(index);
+                    }
+
+                    @Override
                     public VoterSet knownVoters() {
                         return session.voters();
                     }
@@ -364,6 +378,7 @@ public final class BrokerNode implements AutoCloseable {
         // No later step needs the controller, and the next controller finds this broker drained already.
         await("hand-over of the controller", HAND_OVER_MS_MAX + 1_000, controller.handOver(HAND_OVER_MS_MAX));
 
+        kafka.stopAccepting();
         compactor.close();
         await("clean stop of the logs", STOP_MS_MAX, member.stopCleanly());
         abandon();

@@ -81,7 +81,7 @@ final class NodeInsight implements AutoCloseable {
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), peers);
         service = new OperationsServiceApi(
                 new OperationsServiceApi.Knowledge(shared.state(), journal, settings, shared.replicas()),
-                parts.session()::submit,
+                parts.clientCommands(),
                 security::upgradeObstacle,
                 peers,
                 worker);

@@ -229,7 +229,12 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return submit(command, config.limits().requestTimeoutMs());
     }
 
-    /** The same with a timeout of its own. */
+    /** The time that a command may take unless it has a timeout of its own. */
+    public long requestTimeoutMs() {
+        return config.limits().requestTimeoutMs();
+    }
+
+    /** As {@link #submit(MetadataCommand)}, with a timeout of its own. */
     public CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
         return calls.submit(command, clusterId, timeoutMs);
     }
@@ -243,10 +248,16 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
         return barrier.pass();
     }
 
-    /** Completes once this broker's image has that index. */
+    /** Completes once this broker's image has that index. A caller that gives up cancels it. */
     public CompletableFuture<Void> whenCaughtUp(long index) {
         CompletableFuture<Void> reached = new CompletableFuture<>();
-        loop.execute(() -> keeper.whenCaughtUp(index, () -> reached.complete(null)));
+        Runnable task = () -> reached.complete(null);
+        loop.execute(() -> keeper.whenCaughtUp(index, task));
+        reached.whenComplete((done, cancelled) -> {
+            if (cancelled != null) {
+                loop.execute(() -> keeper.forget(index, task));
+            }
+        });
         return reached;
     }
 

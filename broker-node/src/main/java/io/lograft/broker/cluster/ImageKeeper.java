@@ -61,6 +61,11 @@ final class ImageKeeper {
         }
     }
 
+    /** Undoes {@link #whenCaughtUp}. */
+    void forget(long index, Runnable task) {
+        waiters.remove(new Waiter(index, task));
+    }
+
     /** A new stream begins: parts that came on the one before are worth nothing. */
     void restart() {
         parts.clear();

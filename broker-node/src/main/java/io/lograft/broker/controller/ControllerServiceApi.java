@@ -13,6 +13,8 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AwaitMetadataRequest;
+import io.lograft.proto.v1.AwaitMetadataResponse;
 import io.lograft.proto.v1.BarrierRequest;
 import io.lograft.proto.v1.BarrierResponse;
 import io.lograft.proto.v1.BrokerEndpoint;
@@ -307,6 +309,16 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         });
         response.onNext(answer.build());
         response.onCompleted();
+    }
+
+    @Override
+    public void awaitMetadata(AwaitMetadataRequest request, StreamObserver<AwaitMetadataResponse> response) {
+        CompletableFuture<Void> reached = node.broker().whenCaughtUp(request.getIndex());
+        ((ServerCallStreamObserver<AwaitMetadataResponse>) response).setOnCancelHandler(() -> reached.cancel(false));
+        reached.thenRun(() -> {
+            response.onNext(AwaitMetadataResponse.getDefaultInstance());
+            response.onCompleted();
+        });
     }
 
     @Override

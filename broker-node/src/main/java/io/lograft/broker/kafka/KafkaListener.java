@@ -51,9 +51,9 @@ public final class KafkaListener implements AutoCloseable {
         return new IdleStateHandler(0, 0, idleMax.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** The port that it listens at. */
-    public int port() {
-        return port.number();
+    /** Refuses new connections, and keeps serving the open ones. */
+    public void stopAccepting() {
+        port.stopAccepting();
     }
 
     @Override

@@ -38,6 +38,7 @@ import io.lograft.broker.kafka.group.GroupOffsetHandlers;
 import io.lograft.broker.kafka.group.MembershipHandlers;
 import io.lograft.broker.kafka.group.OffsetDeletionHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.NamedPartitions;
 import io.lograft.broker.kafka.produce.ProduceHandler;
 import io.lograft.broker.kafka.produce.ProducerIdHandler;
 import io.lograft.broker.kafka.produce.ProducersHandler;
@@ -61,6 +62,7 @@ import io.lograft.broker.service.DeadLetterTopics;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
@@ -85,6 +87,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -96,6 +99,7 @@ public final class KafkaService {
     private final KafkaCluster cluster;
     private final RequestBatches batches;
     private final Security security;
+    private final LeaderWaits leaderWaits;
 
     /** The changes of topics that clients may ask for. */
     public record Topics(TopicChanges changes, TimedSubmitter controller, boolean areMadeWhenUsed) {}
@@ -111,6 +115,7 @@ public final class KafkaService {
             ClusterState state,
             Function<BrokerImage, List<BrokerAddress>> listeners,
             LocalReplicas replicas,
+            LeaderWaits leaderWaits,
             ProduceIntake.Environment intakes,
             ProduceLimits limits,
             ProducerIds producerIds,
@@ -144,6 +149,7 @@ public final class KafkaService {
     /** With so much memory for requests, and for fetched records. */
     public KafkaService(Parts parts, EventLoopGroup readers, long requestBytes, long fetchBytes) {
         this.security = parts.security();
+        this.leaderWaits = parts.leaderWaits();
         this.connections = new ConnectionSetup(requestBytes, security.logins(), security.tls());
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
@@ -272,10 +278,21 @@ public final class KafkaService {
 
     /** Has this service answer what comes over a new connection to one of the listeners, which are numbered from 0. */
     void serve(Channel connection, int listener) {
-        connections.serve(connection, listener, this::handle);
+        connections.serve(connection, listener, new RequestHandler() {
+            @Override
+            public CompletableFuture<Void> prepare(Call call) {
+                LeaderWaits waits = call.connection().signIn().isAwaited() ? LeaderWaits.NONE : leaderWaits;
+                return waits.before(() -> NamedPartitions.of(call.request(), cluster));
+            }
+
+            @Override
+            public void handle(Call call) {
+                dispatch(call);
+            }
+        });
     }
 
-    private void handle(Call call) {
+    private void dispatch(Call call) {
         RequestHandler handler = handlers.get(call.api());
         if (handler == null) {
             throw new UnreadableRequestException("a request " + call.api().name + ", which is not served here");
@@ -284,10 +301,7 @@ public final class KafkaService {
         if (!signIn.isAwaited() && !signIn.takeSeat()) {
             return;
         }
-        if (cluster.image().index() == 0) {
-            // Any answer would say that topics do not exist, and librdkafka would drop its queued records.
-            call.connection().turnAway();
-        } else if (SignIn.REQUESTS.contains(call.api())) {
+        if (SignIn.REQUESTS.contains(call.api())) {
             handler.handle(call);
         } else if (signIn.admits()) {
             handleAllowed(call, handler);

@@ -32,6 +32,7 @@ public final class RuntimeChanges {
                     CommandReply.refused(ErrorCode.INVALID_CONFIG, announced.get() + " is set in each broker's file"));
         }
         return TopicChanges.checkSizes("'" + owner.name() + "'", set, removed)
+                .or(() -> SettingLimits.refusal(owner, set))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> {
                     SettingChange change = SettingChange.of(owner, set, removed);

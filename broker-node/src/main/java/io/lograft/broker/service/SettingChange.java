@@ -25,6 +25,8 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
     /** Kafka's bounds on unflushed records. The flush mode {@code commit} keeps any of them. */
     private static final List<Setting<Long>> FLUSH_BOUNDS = List.of(SettingTable.FLUSH_MESSAGES, SettingTable.FLUSH_MS);
 
+    private static final List<Setting<?>> SAFEGUARDS = List.of(SettingTable.REMOTE_STORAGE, SettingTable.READ_ONLY);
+
     /** Before metadata version 5 the settings for compatibility with Kafka are checked, and then left out. */
     static SettingChange ofTopic(Map<String, String> written, Collection<String> removed, int metadataVersion) {
         SettingChange change = plain(SettingTable.ofTopics(), written, removed);
@@ -36,10 +38,9 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         }
         if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
             SettingTable.ofTopics().forEach((key, setting) -> {
-                // The quorum refuses uploads. If they were left out, the user would rely on a copy that does not exist.
-                boolean asksForUploads =
-                        setting.equals(SettingTable.REMOTE_STORAGE) && "true".equals(change.set.get(key));
-                if (setting.isNewInMetadata() && !asksForUploads) {
+                // The quorum refuses these. If they were left out, the user would rely on them in vain.
+                boolean isReliedOn = SAFEGUARDS.contains(setting) && "true".equals(change.set.get(key));
+                if (setting.isNewInMetadata() && !isReliedOn) {
                     change.set.computeIfPresent(key, (same, value) -> setting.allows(value) ? null : value);
                     change.removed.remove(key);
                 }

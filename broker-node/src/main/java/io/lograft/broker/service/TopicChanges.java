@@ -176,12 +176,13 @@ public final class TopicChanges {
         });
     }
 
-    /** Submits the command, unless the client's texts in it are too long for the metadata log. */
+    /** Submits the command, unless the client's texts in it are too long for the metadata log, or a value cannot hold. */
     private CompletableFuture<CommandReply> submit(
             String name, Map<String, String> settings, Collection<String> keys, Supplier<MetadataCommand> command) {
         return (name.length() > TopicRules.NAME_CHARS_MAX
                         ? TopicRules.checkName(name)
-                        : checkSizes("topic '" + name + "'", settings, keys))
+                        : checkSizes("topic '" + name + "'", settings, keys)
+                                .or(() -> SettingLimits.refusalOfTopic(settings)))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> submit(command.get()));
     }

@@ -42,10 +42,15 @@ public final class ServerPort implements AutoCloseable {
         return ((InetSocketAddress) listening.localAddress()).getPort();
     }
 
+    /** Its connections stay open. */
+    public void stopAccepting() {
+        listening.close().awaitUninterruptibly();
+    }
+
     /** Closes its connections, too. */
     @Override
     public void close() {
-        listening.close().awaitUninterruptibly();
+        stopAccepting();
         connections.close().awaitUninterruptibly();
     }
 }

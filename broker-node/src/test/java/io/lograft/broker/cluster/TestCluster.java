@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -266,6 +267,11 @@ final class TestCluster implements AutoCloseable {
         }
 
         private final class Facts implements BrokerFacts {
+            @Override
+            public CompletableFuture<Void> whenCaughtUp(long index) {
+                return session.whenCaughtUp(index);
+            }
+
             @Override
             public ProbeResponse identity() {
                 return session.identity().build();

@@ -11,6 +11,7 @@ import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.proto.v1.DescribeVoterResponse;
 import io.lograft.proto.v1.ProbeResponse;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What brokers send to the controller, from the bytes to the rules of the metadata, and whether the metadata still make
@@ -59,6 +60,11 @@ public final class ControllerRequestFuzz {
         @Override
         public BrokerFacts broker() {
             return new BrokerFacts() {
+                @Override
+                public CompletableFuture<Void> whenCaughtUp(long index) {
+                    return CompletableFuture.completedFuture(null);
+                }
+
                 @Override
                 public ProbeResponse identity() {
                     return ProbeResponse.getDefaultInstance();

@@ -86,6 +86,11 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
     }
 
     @Override
+    public CompletableFuture<Void> whenCaughtUp(long index) {
+        return session.whenCaughtUp(index);
+    }
+
+    @Override
     public ProbeResponse identity() {
         return session.identity().build();
     }

@@ -21,6 +21,7 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.DeadLetterTopics;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.LocalReplicas;
@@ -77,6 +78,7 @@ public final class ServedBroker implements AutoCloseable {
     private final ScriptedQueues queues = new ScriptedQueues();
     private final KafkaService service;
     private GroupCoordinators coordinators;
+    private LeaderWaits leaderWaits = LeaderWaits.NONE;
     private int leaderEpoch = FuzzedBroker.LEADER_EPOCH;
 
     /** A command of a request about topics, with the time that it was given. */
@@ -98,6 +100,10 @@ public final class ServedBroker implements AutoCloseable {
 
     public ServedBroker(SecurityMode mode) {
         service = service(64 << 20, ReadSource.LOCAL, mode);
+    }
+
+    public void waitBy(LeaderWaits waits) {
+        leaderWaits = waits;
     }
 
     public ScriptedQueues queues() {
@@ -144,6 +150,7 @@ public final class ServedBroker implements AutoCloseable {
                                 ? List.of(new BrokerAddress("localhost", 9092, ""))
                                 : known.kafkaAddresses(),
                         new LocalReplicas(broker.registry(), this::leadership),
+                        partitions -> leaderWaits.before(partitions),
                         new ProduceIntake.Environment(broker.registry(), this::leadership, broker.loops()),
                         new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
                         () -> CompletableFuture.completedFuture(7L),

@@ -42,6 +42,13 @@ class SettingChangeTest {
     }
 
     @Test
+    void beforeTheUpgradeReadOnlyIsLeftForTheQuorumToRefuse() {
+        SettingChange change = SettingChange.ofTopic(Map.of("read.only", "true"), List.of(), MetadataVersion.ACCESS);
+        assertThat(TopicRules.checkConfigs(change.set(), MetadataVersion.ACCESS))
+                .isPresent();
+    }
+
+    @Test
     void whatIsNotUnderstoodIsLeftToTheQuorum() {
         Map<String, String> odd = Map.of("retention.ms", "soon", "retention.bytes", "7d", "no.such.ms", "1 month");
         assertThat(change(odd).set()).isEqualTo(odd);

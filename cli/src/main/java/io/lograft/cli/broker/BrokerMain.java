@@ -104,6 +104,10 @@ public final class BrokerMain {
             err.println("error: " + oneLine(refused.getMessage()));
             return 1;
         }
+        if (broken instanceof PortTakenException taken) {
+            err.println("error: PORT_TAKEN: " + oneLine(taken.getMessage()));
+            return 1;
+        }
         if (broken instanceof LastDirectoryException failed) {
             err.println("error: STORAGE_ERROR: " + oneLine(failed.getMessage()));
             return 1;

@@ -346,7 +346,8 @@ public final class LocalCluster {
         OptionalInt kafkaPort = layout.ports().kafka(brokerId);
         boolean speaksKafka = kafkaPort.isPresent()
                 && (layout.ports().kafkaBase() != PortLayout.USUAL || !ReadyProbe.isTaken(kafkaPort.getAsInt()));
-        Files.writeString(layout.configFile(brokerId), layout.configText(brokerId, speaksKafka));
+        Path file = layout.configFile(brokerId);
+        Files.writeString(file, layout.configText(brokerId, speaksKafka, AddedSettings.read(file)));
         Process process = BrokerLauncher.start(
                 List.of("-c", layout.configFile(brokerId).toString()),
                 layout.outputFile(brokerId),

@@ -6,11 +6,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -131,15 +133,37 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         return config;
     }
 
-    /** The configuration as the text of a properties file. */
-    String configText(int brokerId, boolean speaksKafka) {
-        StringBuilder text = new StringBuilder("# Broker " + brokerId + " of a cluster on this machine.\n");
+    /**
+     * The configuration as the text of a properties file.
+     *
+     * @param former the text of the last start, whose other lines are kept
+     */
+    String configText(int brokerId, boolean speaksKafka, String former) {
+        List<String> ownComments = List.of(
+                "# Broker " + brokerId + " of a cluster on this machine.",
+                "# Each start rewrites these settings:",
+                "# Add your own settings here. They are kept.");
+        StringBuilder text = new StringBuilder(ownComments.get(0) + "\n" + ownComments.get(1) + "\n");
         config(brokerId, speaksKafka)
                 .forEach((key, value) -> text.append(key)
                         .append('=')
                         .append(value.replace("\\", "\\\\"))
                         .append('\n'));
+        text.append(ownComments.get(2)).append('\n');
+        AddedSettings.linesWithout(former, ownKeys(brokerId)).stream()
+                .filter(line -> !ownComments.contains(line))
+                .forEach(line -> text.append(line).append('\n'));
         return text.toString();
+    }
+
+    /** The keys of {@link #config}, and those that it may have had at an earlier start. */
+    private Set<String> ownKeys(int brokerId) {
+        Set<String> keys = new HashSet<>(config(brokerId, false).keySet());
+        keys.addAll(List.of("security.dir", "security.audit.file"));
+        if (!remoteStorage().isEmpty()) {
+            keys.addAll(List.of("remote.storage.endpoint", "remote.storage.region", "remote.storage.credentials"));
+        }
+        return keys;
     }
 
     /** An even number of voters survives no more failures than one less, so the number is odd. */

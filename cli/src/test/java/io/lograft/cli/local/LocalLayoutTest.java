@@ -17,6 +17,17 @@ class LocalLayoutTest {
     private static final Path DIRECTORY = Path.of("/data/local");
 
     @Test
+    void aStartKeepsTheLinesThatWereAdded() {
+        String added = "# mine \\\nnum.partitions = 6\n\nlogging.level=info,\\\n  listeners=debug\n";
+        String edited = layout(3).configText(2, true, "") + added + "log.dirs : /a,\\\n  /b\n";
+
+        String next = layout(3).configText(2, false, edited.replace("\n", "\r\n"));
+
+        assertThat(next).isEqualTo(layout(3).configText(2, false, "") + added);
+        assertThat(layout(3).configText(2, false, next)).isEqualTo(next);
+    }
+
+    @Test
     void brokersAreTenPortsApartAndTakeThreeEach() {
         PortLayout ports = new PortLayout(7400, PortLayout.USUAL);
         assertThat(ports.grpc(1)).isEqualTo(7400);
@@ -29,7 +40,7 @@ class LocalLayoutTest {
     @Test
     void theConfigurationOfABrokerIsAPropertiesFile() throws Exception {
         Properties properties = new Properties();
-        properties.load(new StringReader(layout(3).configText(2, true)));
+        properties.load(new StringReader(layout(3).configText(2, true, "")));
         assertThat(properties)
                 .containsEntry("broker.id", "2")
                 .containsEntry(

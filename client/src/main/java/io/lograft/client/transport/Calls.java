@@ -9,6 +9,7 @@ import io.lograft.client.core.Failure;
 import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.DescribeClusterResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.List;
@@ -102,6 +103,11 @@ public final class Calls {
         };
     }
 
+    /** A starting broker describes an empty cluster, so that an operator can see that it has found no controller. */
+    private static boolean isWithoutMetadata(Object answer) {
+        return answer instanceof DescribeClusterResponse cluster && cluster.getBrokersCount() == 0;
+    }
+
     private static boolean isNothingDone(ErrorCode code) {
         return switch (code) {
             case UNAVAILABLE, BUSY, NOT_CONTROLLER, CONTROLLER_UNAVAILABLE -> true;
@@ -157,6 +163,9 @@ public final class Calls {
         private boolean mayBeDone;
         private Failure lastCause;
 
+        /** The answer of a starting broker, which counts only if no other broker has one. */
+        private R provisional;
+
         private Attempts(Question<Q, R> question, long deadlineMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
             this.question = question;
             this.deadlineMs = deadlineMs;
@@ -174,13 +183,25 @@ public final class Calls {
                 Failure failure = reply.failure() != null
                         ? reply.failure()
                         : question.refusal().apply(reply.answer());
-                if (failure != null && !(mayBeDone && failure.code() == question.whereDone())) {
+                boolean isProvisional = failure == null && isWithoutMetadata(reply.answer());
+                provisional = isProvisional ? reply.answer() : provisional;
+                if (provisional != null && (isProvisional || failure != null)) {
+                    askNextOrSettle(candidates.size());
+                } else if (failure != null && !(mayBeDone && failure.code() == question.whereDone())) {
                     onFailure(address, failure, candidates.size());
                 } else {
                     lastGood = address;
                     done.accept(new Reply<>(reply.answer(), null));
                 }
             });
+        }
+
+        private void askNextOrSettle(int candidateCount) {
+            if (count < candidateCount && ClientLoop.nowMs() < deadlineMs) {
+                next();
+            } else {
+                done.accept(new Reply<>(provisional, null));
+            }
         }
 
         private void onFailure(ServerAddress address, Failure failure, int candidateCount) {

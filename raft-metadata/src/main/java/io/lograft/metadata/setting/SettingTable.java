@@ -497,7 +497,8 @@ public final class SettingTable {
             .byDefault(1_048_588)
             .changes(AT_RUN_TIME)
             .described("The greatest size of a record batch, after compression. No batch can be larger than 16 MiB less"
-                    + " 4 KiB.");
+                    + " 4 KiB. A request that sets more is refused. A greater value in a broker's file or in a mirror's"
+                    + " source is lowered, with a warning.");
 
     public static final Setting<String> TIMESTAMP_TYPE = broker(
                     RECORDS, "message.timestamp.type", oneOf("CreateTime", LOG_APPEND_TIME))
@@ -687,7 +688,7 @@ public final class SettingTable {
             .byDefault(45_000)
             .described(
                     "A Kafka consumer with group.protocol=consumer is removed from its group if it sends no heartbeat"
-                            + " for this long.");
+                            + " for this long. It must be between group.min.session.timeout.ms and group.max.session.timeout.ms.");
 
     public static final Setting<Integer> CONSUMER_HEARTBEAT = broker(
                     GROUPS, "group.consumer.heartbeat.interval.ms", intsFrom(1))
@@ -783,7 +784,7 @@ public final class SettingTable {
 
     public static final Setting<Integer> SHARE_BACKOFF_MAX = ofQueues("share.retry.backoff.max.ms", intsFrom(0))
             .byDefault(300_000)
-            .described("The pause stops doubling at this length.");
+            .described("The pause stops doubling at this length. It is never shorter than share.retry.backoff.ms.");
 
     public static final Setting<Integer> SHARE_LEASES_MAX = ofQueuesAndBrokers(
                     "group.share.partition.max.record.locks", "share.partition.max.record.locks", ints(1, 1_000_000))
@@ -820,7 +821,8 @@ public final class SettingTable {
     public static final Setting<Integer> SHARE_HEARTBEAT = ofQueuesAndBrokers(
                     "group.share.heartbeat.interval.ms", "share.heartbeat.interval.ms", intsFrom(1))
             .byDefault(5_000)
-            .described("How often a member of a share group sends a heartbeat.");
+            .described(
+                    "How often a member of a share group sends a heartbeat. It sends at least three in a session timeout.");
 
     public static final Setting<Integer> SHARE_MEMBERS_MAX = broker(QUEUES, "group.share.max.size", intsFrom(1))
             .byDefault(1_000)
@@ -976,12 +978,12 @@ public final class SettingTable {
     public static final Setting<Long> FLUSH_MESSAGES = ofKafkaTopics("flush.messages", longsFrom(1))
             .byDefault(Long.MAX_VALUE)
             .described("Any value but the default sets flush.mode=commit, which flushes each record before it is"
-                    + " acknowledged.");
+                    + " acknowledged. It has no effect if you also set flush.mode.");
 
     public static final Setting<Long> FLUSH_MS = ofKafkaTopics("flush.ms", longsFrom(0))
             .byDefault(Long.MAX_VALUE)
             .described("Any value but the default sets flush.mode=commit, which flushes each record before it is"
-                    + " acknowledged.");
+                    + " acknowledged. It has no effect if you also set flush.mode.");
 
     public static final Setting<String> UNCLEAN_ELECTION = ofKafkaTopics(
                     "unclean.leader.election.enable",

@@ -16,12 +16,14 @@ import io.lograft.broker.access.QuotaHold;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call as its service sees it. A request waits here for the sign-in and for the quota, and is judged before it is
+ * One call as its service sees it. A request waits here for the sign-in, for a new leader and for the quota, and is judged before it is
  * passed on. A service asks for the next message only after that, which holds the client back. A request that finds no
  * room to wait is served on credit; then the next request, or the end of the call, waits in its place.
  *
@@ -44,6 +46,8 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private final RpcRule<Q, R> rule;
     private final QuotaHold quotaHold;
     private final GrpcUsage usage;
+    private final EventLoop timers;
+    private final LeaderWaits leaderWaits;
     private final BooleanSupplier isWayOpen;
     private final Consumer<GatedCall<?, ?>> over;
     private final SynchronizationContext events = new SynchronizationContext((thread, failure) -> fail(failure));
@@ -53,6 +57,9 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private boolean isHalfCloseWaiting;
     private boolean isGone;
     private boolean hasSentHeaders;
+
+    /** Of the first waiting request; null until its turn has come. */
+    private CompletableFuture<Void> leaderWait;
     /** Steps of the service that wait until a request served on credit is paid for. */
     private final Queue<Runnable> deferred = new ArrayDeque<>();
 
@@ -69,12 +76,15 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
             ServerCall<Q, R> call,
             RpcRule<Q, R> rule,
             GrpcUsage usage,
+            LeaderWaits leaderWaits,
             EventLoop timers,
             BooleanSupplier isWayOpen,
             Consumer<GatedCall<?, ?>> over) {
         super(call);
         this.rule = rule;
         this.usage = usage;
+        this.timers = timers;
+        this.leaderWaits = leaderWaits;
         this.quotaHold = new QuotaHold(timers::schedule, () -> !call.isCancelled(), () -> events.execute(this::resume));
         this.isWayOpen = isWayOpen;
         this.over = over;
@@ -139,6 +149,9 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
 
     private void passOn() {
         while (isServed() && !waiting.isEmpty()) {
+            if (awaitsLeader(waiting.element())) {
+                return;
+            }
             if (mustWait(waiting.element())) {
                 if (isDeadlineNear() || takeRoom(waiting.element())) {
                     hold();
@@ -146,6 +159,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
                 }
             }
             quotaHold.releaseRoom();
+            leaderWait = null;
             usage.received(waiting.element());
             Q judged = rule.judge(judging, waiting.remove());
             tell(listener -> listener.onMessage(judged));
@@ -154,6 +168,16 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
             isHalfCloseWaiting = false;
             tell(ServerCall.Listener::onHalfClose);
         }
+    }
+
+    private boolean awaitsLeader(Q request) {
+        if (leaderWait == null) {
+            leaderWait = leaderWaits.before(() -> LeaderRequests.partitionsOf(request));
+            if (!leaderWait.isDone()) {
+                leaderWait.thenRun(() -> timers.execute(() -> events.execute(this::passOn)));
+            }
+        }
+        return !leaderWait.isDone();
     }
 
     private Quota.Kind quota() {

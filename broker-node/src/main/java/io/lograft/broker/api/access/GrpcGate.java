@@ -19,6 +19,7 @@ import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Lazy;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.ProxiedAddresses;
 import io.lograft.broker.transport.Seat;
@@ -56,6 +57,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     private final Optional<BrokerCertificates> certificates;
     private final ProxiedAddresses proxiedAddresses;
     private final IntPredicate mayUsePlaintext;
+    private final LeaderWaits leaderWaits;
     private final EventLoop timers;
     private final Set<GatedCall<?, ?>> open = ConcurrentHashMap.newKeySet();
 
@@ -69,12 +71,14 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             Optional<BrokerCertificates> certificates,
             ProxiedAddresses proxiedAddresses,
             IntPredicate mayUsePlaintext,
+            LeaderWaits leaderWaits,
             EventLoop timers) {
         this.gatekeeper = logins.gatekeeper();
         this.logins = logins;
         this.certificates = certificates;
         this.proxiedAddresses = proxiedAddresses;
         this.mayUsePlaintext = mayUsePlaintext;
+        this.leaderWaits = leaderWaits;
         this.timers = timers;
         if (gatekeeper.mode() != SecurityMode.OPEN) {
             timers.scheduleEvery(Gatekeeper.LOOK_MS, () -> open.forEach(GatedCall::judgeAgain));
@@ -121,13 +125,17 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         OptionalInt claimed = peer.isEncrypted() ? OptionalInt.empty() : claimedBroker(headers);
         BooleanSupplier isWayOpen = () -> claimed.stream().allMatch(mayUsePlaintext);
         GrpcUsage usage = new GrpcUsage(gatekeeper, method);
-        GatedCall<Q, R> gated = new GatedCall<>(call, rule, usage, timers, isWayOpen, open::remove);
+        GatedCall<Q, R> gated = new GatedCall<>(call, rule, usage, leaderWaits, timers, isWayOpen, open::remove);
         open.add(gated);
         if (!isWayOpen.getAsBoolean()) {
             gated.end(new Refusal(
                     ErrorCode.UNAVAILABLE,
                     "this broker has security.mode=required, and accepts no plaintext from broker "
                             + claimed.getAsInt()));
+            return gated.listener();
+        }
+        if (gatekeeper.lackOfMetadata().isPresent() && !StartingCalls.isServed(method)) {
+            gated.end(new Refusal(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
             return gated.listener();
         }
         logins.admit(

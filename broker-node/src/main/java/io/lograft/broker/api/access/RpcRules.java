@@ -340,6 +340,7 @@ final class RpcRules {
         });
         brokers(ControllerServiceGrpc.getSubmitMethod());
         brokers(ControllerServiceGrpc.getBarrierMethod());
+        brokers(ControllerServiceGrpc.getAwaitMetadataMethod());
         brokers(ControllerServiceGrpc.getFindControllerMethod());
         brokers(ControllerServiceGrpc.getProbeMethod());
         brokers(ControllerServiceGrpc.getDescribeVoterMethod());

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.group.Timeouts;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.SettingUnit;
@@ -193,6 +194,33 @@ public final class ConfigLoader {
         }
     }
 
+    /** Says where one time of a group overrules another. A group with a longer session gets the configured heartbeat. */
+    private void keepGroupTimes(int consumerSessionMs, Map<String, String> changes) throws ConfigException {
+        ConfigValues values = new ConfigValues(settings);
+        String key = SettingTable.CONSUMER_SESSION.key();
+        if (values.optional(SettingTable.CONSUMER_SESSION)
+                .filter(ms -> ms != consumerSessionMs)
+                .isPresent()) {
+            SettingValue given = settings.get(key);
+            notes.add(key + "=" + given.text() + " from " + given.origin() + " is changed to " + consumerSessionMs
+                    + ", to be between group.min.session.timeout.ms and group.max.session.timeout.ms");
+            settings.put(key, new SettingValue(Integer.toString(consumerSessionMs), given.origin()));
+            changes.put(key, Integer.toString(consumerSessionMs));
+        }
+        noteSlowHeartbeat(values, SettingTable.CONSUMER_HEARTBEAT, consumerSessionMs);
+        noteSlowHeartbeat(values, SettingTable.SHARE_HEARTBEAT, values.value(SettingTable.SHARE_SESSION));
+    }
+
+    private void noteSlowHeartbeat(ConfigValues values, Setting<Integer> heartbeat, int sessionMs)
+            throws ConfigException {
+        int mostMs = sessionMs / Timeouts.HEARTBEATS_PER_SESSION;
+        values.optional(heartbeat)
+                .filter(ms -> ms > mostMs)
+                .ifPresent(
+                        ms -> notes.add(heartbeat.key() + "=" + ms + " is more than a third of the session timeout, so"
+                                + " members send a heartbeat every " + mostMs + " ms"));
+    }
+
     private ConfigReading finish() throws ConfigException {
         SortedMap<String, String> changes = new TreeMap<>();
         for (Setting<?> key : KEYS.values()) {
@@ -230,6 +258,10 @@ public final class ConfigLoader {
         if (config.metadata().voters().size() % 2 == 0) {
             notes.add("an even number of voters survives no more failures than one voter fewer");
         }
+        if (changes.containsKey(SettingTable.GATHER_MAX.key())) {
+            notes.add(SettingTable.GATHER_MAX.key() + " has no effect");
+        }
+        keepGroupTimes(config.groups().settings().consumerSessionMs(), changes);
         Map<String, String> derived = DerivedDefaults.of(config);
         Map<String, SettingValue> all = new HashMap<>(settings);
         KEYS.forEach((name, key) -> all.putIfAbsent(

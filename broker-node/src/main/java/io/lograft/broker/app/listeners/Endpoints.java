@@ -19,6 +19,7 @@ import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.http.HttpPort;
 import io.lograft.broker.http.Routes;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.CallBudgets;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
@@ -78,8 +79,9 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
-    public void start(Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console) throws IOException {
-        GrpcGate gate = security.newGate();
+    public void start(LeaderWaits leaderWaits, Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console)
+            throws IOException {
+        GrpcGate gate = security.newGate(leaderWaits);
         CallBudgets budgets = new CallBudgets(security.transport().doors());
         BudgetMeters.register(metrics, security.transport().doors());
         NettyServerBuilder builder = security.transport()

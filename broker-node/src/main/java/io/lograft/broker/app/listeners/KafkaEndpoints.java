@@ -27,13 +27,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The ports for Kafka's protocol. Others learn from the metadata where this broker's are: it announces them whenever
- * its registration lacks them, which is so after each start. Opened and closed once.
+ * its registration lacks them, which is so after each start.
+ *
+ * <p>The ports refuse connections until the broker is unfenced for the first time. All clients pass over such a port,
+ * but some take a connection that ends without an answer for wrong TLS settings. Opened and closed once.
  */
 public final class KafkaEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoints.class);
@@ -42,10 +48,17 @@ public final class KafkaEndpoints implements AutoCloseable {
     private final BrokerConfig config;
     private final BrokerSession session;
     private final Endpoints others;
+    private final List<Reservation> reservations = new ArrayList<>();
     private final List<KafkaListener> listeners = new ArrayList<>();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private final ProbedAddresses probed = new ProbedAddresses();
     private volatile List<BrokerAddress> addresses = List.of();
+    private volatile boolean isOpen;
+    private boolean isStopping;
+    private GrpcTransport transport;
+    private KafkaService service;
+
+    private record Reservation(HostPort configured, ReservedPort port) {}
 
     /**
      * Listens nowhere yet.
@@ -58,23 +71,23 @@ public final class KafkaEndpoints implements AutoCloseable {
         this.others = others;
     }
 
-    /** Opens the ports; fails with a {@link PortTakenException} for one that the configuration names. */
-    public void start(
+    /** Reserves the ports; fails with a {@link PortTakenException} for one that the configuration names. */
+    public synchronized void reserve(
             NodeServices.Parts parts,
             SharedServices services,
             NodeSecurity security,
             EventLoopGroup readers,
             BrokerMetrics metrics)
             throws IOException {
-        GrpcTransport transport = security.transport();
+        transport = security.transport();
         KafkaConfig kafka = config.network().kafka();
-        // Ports that the system chooses are known only once they are open.
         List<BrokerAddress> known = new ArrayList<>();
-        KafkaService service = new KafkaService(
+        service = new KafkaService(
                 new KafkaService.Parts(
                         services.state(),
                         this::addressesOf,
                         services.replicas(),
+                        services.leaderWaits(),
                         services.intakes(),
                         services.limits(),
                         services.producerIds(),
@@ -90,35 +103,87 @@ public final class KafkaEndpoints implements AutoCloseable {
                         new KafkaService.Topics(
                                 parts.topicChanges(), parts.timedTopicCommands(), kafka.createsTopics()),
                         new KafkaService.Settings(
-                                new RuntimeChanges(session::submit), parts.settings(), parts.deadLetterTopics()),
-                        security.forKafka(session::submit),
+                                new RuntimeChanges(parts.clientCommands()), parts.settings(), parts.deadLetterTopics()),
+                        security.forKafka(parts.clientCommands()),
                         metrics),
                 readers);
         for (KafkaConfig.Listener listener : kafka.listeners()) {
             try {
-                KafkaListener opened = new KafkaListener(
-                        transport,
-                        Endpoints.address(listener.address()),
-                        listeners.size(),
-                        service,
-                        () -> transport.detour(others.ownGrpc()));
-                listeners.add(opened);
+                ReservedPort port = ReservedPort.at(Endpoints.address(listener.address()));
+                reservations.add(new Reservation(listener.address(), port));
                 HostPort advertised = listener.advertised();
                 known.add(new BrokerAddress(
-                        advertised.host(), advertised.port() == 0 ? opened.port() : advertised.port(), ""));
+                        advertised.host(),
+                        advertised.port() == 0 ? port.address().getPort() : advertised.port(),
+                        ""));
             } catch (IOException taken) {
-                if (kafka.isAsked()) {
-                    throw new PortTakenException("kafka", listener.address(), taken);
-                }
-                LOG.info(
-                        "no Kafka client can connect, because another program uses port {}; choose another port in listeners",
-                        listener.address().port());
+                tolerateIfDefault(listener.address(), taken);
             }
         }
         addresses = List.copyOf(known);
+    }
+
+    private void tolerateIfDefault(HostPort listener, IOException taken) throws PortTakenException {
+        if (config.network().kafka().isAsked()) {
+            throw new PortTakenException("kafka", listener, taken);
+        }
+        LOG.info(
+                "no Kafka client can connect, because another program uses port {}; choose another port in listeners",
+                listener.port());
+    }
+
+    /**
+     * Opens the reserved ports once the metadata show this broker unfenced, so that its answers name it.
+     *
+     * @param opener may wait for a network thread, which the metadata loop must not
+     * @param fatal told of a port that another program has taken meanwhile
+     */
+    public void openWhenUnfenced(Executor opener, Consumer<Throwable> fatal) {
+        CompletableFuture<Void> unfenced = new CompletableFuture<>();
+        session.addListener((before, now, records) -> {
+            if (now.broker(config.brokerId())
+                    .filter(own -> own.epoch() == session.brokerEpoch() && own.isLive())
+                    .isPresent()) {
+                unfenced.complete(null);
+            }
+        });
+        unfenced.thenRun(() -> opener.execute(() -> {
+            try {
+                open();
+            } catch (PortTakenException taken) {
+                fatal.accept(taken);
+            }
+        }));
+    }
+
+    private synchronized void open() throws PortTakenException {
+        if (isStopping) {
+            return;
+        }
+        for (Reservation reserved : reservations) {
+            try {
+                reserved.port().close();
+                listeners.add(new KafkaListener(
+                        transport,
+                        reserved.port().address(),
+                        listeners.size(),
+                        service,
+                        () -> transport.detour(others.ownGrpc())));
+            } catch (IOException taken) {
+                tolerateIfDefault(reserved.configured(), taken);
+                // The default is a single listener.
+                addresses = List.of();
+            }
+        }
+        isOpen = true;
         if (!addresses.isEmpty()) {
             LOG.info("Kafka clients connect to {}", addresses);
         }
+    }
+
+    /** Why the broker is not ready for Kafka clients; empty once it is. */
+    public String obstacle() {
+        return isOpen ? "" : "opening its Kafka listeners";
     }
 
     /** This broker's own count before the cluster knows them. */
@@ -184,8 +249,22 @@ public final class KafkaEndpoints implements AutoCloseable {
         }
     }
 
+    /** Refuses new connections, so that those which are open have had their first answer when they are closed. */
+    public synchronized void stopAccepting() {
+        isStopping = true;
+        listeners.forEach(KafkaListener::stopAccepting);
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
+        isStopping = true;
         listeners.forEach(KafkaListener::close);
+        for (Reservation reserved : reservations) {
+            try {
+                reserved.port().close();
+            } catch (IOException failed) {
+                LOG.warn("cannot free {}: {}", reserved.configured(), failed.toString());
+            }
+        }
     }
 }

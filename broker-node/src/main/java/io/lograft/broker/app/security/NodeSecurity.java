@@ -31,6 +31,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.BrokerTls;
 import io.lograft.broker.transport.Doors;
 import io.lograft.broker.transport.GrpcTransport;
@@ -186,12 +187,13 @@ public final class NodeSecurity implements AutoCloseable {
         return tls;
     }
 
-    public GrpcGate newGate() {
+    public GrpcGate newGate(LeaderWaits leaderWaits) {
         return new GrpcGate(
                 logins,
                 certificates,
                 transport.proxiedAddresses(),
                 broker -> mode != SecurityMode.REQUIRED || plaintextPeers.admits(broker),
+                leaderWaits,
                 loop);
     }
 

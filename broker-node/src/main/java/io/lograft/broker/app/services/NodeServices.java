@@ -43,12 +43,15 @@ import io.lograft.broker.service.DeletionGuard;
 import io.lograft.broker.service.DirectoryOperations;
 import io.lograft.broker.service.RemoteStorageGuard;
 import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.SpreadingSubmitter;
 import io.lograft.broker.service.TimedSubmitter;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.AwaitMetadataRequest;
+import io.lograft.proto.v1.ControllerServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -69,10 +72,25 @@ public final class NodeServices {
             return clients.facts();
         }
 
-        /** The way to the controller for clients' changes of topics. */
+        /** The way to the controller for clients' changes. */
+        public SpreadingSubmitter clientCommands() {
+            PeerCalls calls = new PeerCalls(peers()::channelTo);
+            return new SpreadingSubmitter(
+                    session::submit,
+                    session.requestTimeoutMs(),
+                    config.brokerId(),
+                    session::image,
+                    (broker, index, timeoutMs) -> calls.ask(
+                            broker,
+                            ControllerServiceGrpc.getAwaitMetadataMethod(),
+                            AwaitMetadataRequest.newBuilder().setIndex(index).build(),
+                            timeoutMs));
+        }
+
+        /** The same for changes of topics. */
         public CommandSubmitter topicCommands() {
             CommandSubmitter deleting = new DeletionGuard(
-                    session::submit,
+                    clientCommands(),
                     session::image,
                     config.brokerId(),
                     config.operations().deletesTopics());
@@ -82,7 +100,7 @@ public final class NodeServices {
         /** The same for the batch of a request that names its timeout. */
         public TimedSubmitter timedTopicCommands() {
             return (command, timeoutMs) -> new RemoteStorageGuard(
-                            checked -> session.submit(checked, timeoutMs), this::brokersWithoutStore)
+                            checked -> clientCommands().submit(checked, timeoutMs), this::brokersWithoutStore)
                     .submit(command);
         }
 
@@ -164,7 +182,7 @@ public final class NodeServices {
                                 shared.quorum(),
                                 new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),
                                 session::changeVoters),
-                        new LeadershipOperations(state, session::submit, shared.changes(), fencing),
+                        new LeadershipOperations(state, parts.clientCommands(), shared.changes(), fencing),
                         new AssignmentOperations(shared.changes()),
                         new RecordDeletions(state, shared.deletions(), parts.peers()::channelTo)),
                 new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
@@ -172,7 +190,7 @@ public final class NodeServices {
                 new QueueServiceApi(
                         shared.shareGroups(),
                         new QueueFacts(state, parts.settings()),
-                        session::submit,
+                        parts.clientCommands(),
                         new DeadLetterGuard(parts.deadLetterTopics(), shared.queues()),
                         new QueueRedrives(
                                 shared.queues(),

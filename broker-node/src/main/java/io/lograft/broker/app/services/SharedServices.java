@@ -13,8 +13,10 @@ import io.lograft.broker.queue.runtime.QueueSettings;
 import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.service.GroupCoordination;
 import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.LocalReplicas;
+import io.lograft.broker.service.NewLeaders;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
@@ -34,6 +36,7 @@ import io.lograft.model.InternalTopic;
 public record SharedServices(
         NodeState state,
         LocalReplicas replicas,
+        LeaderWaits leaderWaits,
         LeaderDeletions deletions,
         ProduceIntake.Environment intakes,
         ProduceLimits limits,
@@ -77,6 +80,7 @@ public record SharedServices(
         return new SharedServices(
                 state,
                 new LocalReplicas(parts.registry(), parts.facts()),
+                NewLeaders.attach(state, parts.registry(), barrier, threads.metadata()),
                 new LeaderDeletions(state, parts.registry(), parts.facts(), barrier),
                 intakes,
                 limits(parts.config()),
@@ -96,7 +100,7 @@ public record SharedServices(
                                 offsets,
                                 threads.queue(),
                                 Math.max(QUEUE_BYTES_MIN, MemoryUse.QUEUES.bytesOfThisProcess()))),
-                new PartitionChanges(state, session::submit),
+                new PartitionChanges(state, parts.clientCommands()),
                 new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
     }
 

@@ -4,14 +4,17 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.kafka.mapping.Repeats;
 import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.DeadLetterGuard;
 import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingLimits;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.service.SettingSources.Layered;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -41,6 +45,8 @@ public final class ConfigHandlers {
     private static final byte DELETE = 1;
     private static final byte APPEND = 2;
     private static final byte SUBTRACT = 3;
+
+    private record Resource(byte type, String name) {}
 
     private final KafkaCluster cluster;
     private final TopicChanges topics;
@@ -69,6 +75,9 @@ public final class ConfigHandlers {
         AlterConfigsRequestData request = call.request();
         CommandBatch batch = batches.begin(0);
         List<CompletableFuture<AlterConfigsResponseData.AlterConfigsResourceResponse>> results = new ArrayList<>();
+        Function<AlterConfigsRequestData.AlterConfigsResource, Resource> named =
+                each -> new Resource(each.resourceType(), each.resourceName());
+        Set<Resource> repeated = Repeats.in(request.resources(), named);
         for (AlterConfigsRequestData.AlterConfigsResource resource : request.resources()) {
             Map<String, String> set = new HashMap<>();
             resource.configs().stream()
@@ -77,14 +86,17 @@ public final class ConfigHandlers {
             Set<String> removed = new HashSet<>(
                     present(resource.resourceType(), resource.resourceName()).keySet());
             removed.removeAll(set.keySet());
-            results.add(alter(
+            results.add(refusalOfRepeats(
+                            repeated.contains(named.apply(resource)),
+                            Repeats.in(resource.configs(), AlterConfigsRequestData.AlterableConfig::name))
+                    .orElseGet(() -> alter(
                             call,
                             batch,
                             resource.resourceType(),
                             resource.resourceName(),
                             set,
                             removed,
-                            request.validateOnly())
+                            request.validateOnly()))
                     .thenApply(reply -> new AlterConfigsResponseData.AlterConfigsResourceResponse()
                             .setResourceType(resource.resourceType())
                             .setResourceName(resource.resourceName())
@@ -100,6 +112,8 @@ public final class ConfigHandlers {
         CommandBatch batch = batches.begin(0);
         List<CompletableFuture<IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse>> results =
                 new ArrayList<>();
+        Function<AlterConfigsResource, Resource> named = each -> new Resource(each.resourceType(), each.resourceName());
+        Set<Resource> repeated = Repeats.in(request.resources(), named);
         for (AlterConfigsResource resource : request.resources()) {
             Map<String, String> set = new HashMap<>();
             Set<String> removed = new HashSet<>();
@@ -122,14 +136,17 @@ public final class ConfigHandlers {
                     set.put(config.name(), changed(resource, config));
                 }
             }
-            results.add(alter(
+            results.add(refusalOfRepeats(
+                            repeated.contains(named.apply(resource)),
+                            Repeats.in(resource.configs(), AlterableConfig::name))
+                    .orElseGet(() -> alter(
                             call,
                             batch,
                             resource.resourceType(),
                             resource.resourceName(),
                             set,
                             removed,
-                            request.validateOnly())
+                            request.validateOnly()))
                     .thenApply(reply -> result(resource, reply)));
         }
         batch.send();
@@ -143,6 +160,15 @@ public final class ConfigHandlers {
                 .setResourceName(resource.resourceName())
                 .setErrorCode(KafkaErrors.code(ApiKeys.INCREMENTAL_ALTER_CONFIGS, reply.error()))
                 .setErrorMessage(reply.isOk() ? null : reply.message());
+    }
+
+    private static Optional<CompletableFuture<CommandReply>> refusalOfRepeats(
+            boolean isResourceRepeated, Set<String> keys) {
+        return (isResourceRepeated
+                        ? Optional.of("the resource")
+                        : keys.stream().findFirst().map(TopicRules::abbreviate))
+                .map(what -> CompletableFuture.completedFuture(
+                        CommandReply.refused(ErrorCode.INVALID_REQUEST, "the request names " + what + " twice")));
     }
 
     /** The value that is to hold; lists can be added to and taken from. */
@@ -223,6 +249,10 @@ public final class ConfigHandlers {
             return topics.in(batch).alter(name, set, removed, validateOnly);
         }
         if (type == KafkaFields.GROUP_CONFIG) {
+            Optional<CommandReply> refusal = SettingLimits.refusalOfSession(sources, set);
+            if (refusal.isPresent()) {
+                return CompletableFuture.completedFuture(refusal.get());
+            }
             return deadLetters.change(
                     Optional.of(call.caller()),
                     new DeadLetterGuard.Change(name, set, removed, List.of(), validateOnly),

@@ -3,6 +3,7 @@ package io.lograft.broker.kafka.admin;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.Repeats;
 import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.metadata.command.CommandReply;
@@ -10,7 +11,6 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +41,8 @@ public final class TopicHandlers {
     /** The first version that names topics by id, too. */
     private static final int DELETES_BY_ID = 6;
 
+    private static final String NAMED_TWICE = "the request names the topic twice";
+
     private final KafkaCluster cluster;
     private final TopicChanges topicChanges;
     private final RequestBatches batches;
@@ -56,21 +58,14 @@ public final class TopicHandlers {
 
     public void create(Call call) {
         CreateTopicsRequestData request = call.request();
-        Set<String> seen = new HashSet<>();
-        Set<String> repeated = new HashSet<>();
-        request.topics().forEach(topic -> {
-            if (!seen.add(topic.name())) {
-                repeated.add(topic.name());
-            }
-        });
+        Set<String> repeated = Repeats.in(request.topics(), CreatableTopic::name);
         List<CompletableFuture<CreatableTopicResult>> results = new ArrayList<>();
         CommandBatch batch = batches.begin(request.timeoutMs());
         TopicChanges changes = topicChanges.in(batch);
         for (CreatableTopic topic : request.topics()) {
             results.add(
                     repeated.contains(topic.name())
-                            ? CompletableFuture.completedFuture(
-                                    refused(topic, Errors.INVALID_REQUEST, "the request names the topic twice"))
+                            ? CompletableFuture.completedFuture(refused(topic, Errors.INVALID_REQUEST, NAMED_TWICE))
                             : create(changes, topic, request.validateOnly()));
         }
         batch.send();
@@ -122,6 +117,13 @@ public final class TopicHandlers {
             case INVALID_REQUEST, UNKNOWN_BROKER, INELIGIBLE_REPLICA -> Errors.INVALID_REPLICA_ASSIGNMENT.code();
             default -> KafkaErrors.code(ApiKeys.CREATE_TOPICS, reply.error());
         };
+    }
+
+    /** For added partitions, whose number of replicas follows from their assignment. */
+    private static short assignmentCode(CommandReply reply) {
+        return reply.error() == ErrorCode.INVALID_REPLICATION_FACTOR
+                ? Errors.INVALID_REPLICA_ASSIGNMENT.code()
+                : placementCode(reply);
     }
 
     /** Kafka's word for the default is -1, ours is 0; 0 itself is a mistake, and is to be refused as one. */
@@ -209,14 +211,22 @@ public final class TopicHandlers {
         List<CompletableFuture<CreatePartitionsTopicResult>> results = new ArrayList<>();
         CommandBatch batch = batches.begin(request.timeoutMs());
         TopicChanges changes = topicChanges.in(batch);
+        Set<String> repeated = Repeats.in(request.topics(), CreatePartitionsTopic::name);
         for (CreatePartitionsTopic topic : request.topics()) {
+            if (repeated.contains(topic.name())) {
+                results.add(CompletableFuture.completedFuture(new CreatePartitionsTopicResult()
+                        .setName(topic.name())
+                        .setErrorCode(Errors.INVALID_REQUEST.code())
+                        .setErrorMessage(NAMED_TWICE)));
+                continue;
+            }
             results.add(addPartitions(changes, topic)
                     .thenApply(reply -> new CreatePartitionsTopicResult()
                             .setName(topic.name())
                             .setErrorCode(
                                     topic.assignments() == null
                                             ? KafkaErrors.code(ApiKeys.CREATE_PARTITIONS, reply.error())
-                                            : placementCode(reply))
+                                            : assignmentCode(reply))
                             .setErrorMessage(reply.isOk() ? null : reply.message())));
         }
         if (request.validateOnly()) {

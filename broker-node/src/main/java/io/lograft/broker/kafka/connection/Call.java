@@ -75,9 +75,6 @@ public final class Call {
         /** Ends the connection, which the client is to notice. Any thread. */
         void end(String why);
 
-        /** Ends the connection without a log line, so that the client tries another broker, or this one later. */
-        void turnAway();
-
         /** A call is ready to be answered. Any thread. */
         void ready();
     }

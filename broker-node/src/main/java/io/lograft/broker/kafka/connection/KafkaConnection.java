@@ -62,6 +62,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     private boolean isBeginning;
     private boolean isPaused;
 
+    /** Of the next call to begin; null until its turn has come. */
+    private CompletableFuture<Void> preparation;
+
     private ProduceIntake intake;
     private EventLoop fetchLoop;
 
@@ -149,11 +152,6 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     @Override
-    public void turnAway() {
-        context.close();
-    }
-
-    @Override
     public void channelRead(ChannelHandlerContext reading, Object frame) {
         ByteBuffer bytes = (ByteBuffer) frame;
         int frameBytes = bytes.remaining();
@@ -186,8 +184,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         }
         isBeginning = true;
         try {
-            for (Call next = nextToBegin(); next != null && !pausesFor(next); next = nextToBegin()) {
+            for (Call next = nextToBegin();
+                    next != null && isPrepared(next) && !pausesFor(next);
+                    next = nextToBegin()) {
                 begun++;
+                preparation = null;
                 handler.handle(next);
             }
             hurryFetch();
@@ -210,6 +211,16 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
 
     private static boolean isFetch(Call call) {
         return call.api() == ApiKeys.FETCH || call.api() == ApiKeys.SHARE_FETCH;
+    }
+
+    private boolean isPrepared(Call call) {
+        if (preparation == null) {
+            preparation = handler.prepare(call);
+            if (!preparation.isDone()) {
+                preparation.thenRunAsync(this::begin, context.executor());
+            }
+        }
+        return preparation.isDone();
     }
 
     /** True while the call has to wait for its quota. */
@@ -329,6 +340,11 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
      */
     @Override
     public void channelInactive(ChannelHandlerContext inactive) {
+        if (preparation != null && !preparation.isDone()) {
+            // A producer with acks=0 may leave as soon as it has sent its records.
+            preparation.thenRunAsync(() -> channelInactive(inactive), context.executor());
+            return;
+        }
         List<Call> unanswered = List.copyOf(calls);
         List<Call> unbegun = unanswered.subList(begun, unanswered.size());
         calls.clear();

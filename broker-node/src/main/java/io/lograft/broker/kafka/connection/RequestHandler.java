@@ -1,5 +1,7 @@
 package io.lograft.broker.kafka.connection;
 
+import java.util.concurrent.CompletableFuture;
+
 /** Serves one kind of request. Safe for use by several threads. */
 @FunctionalInterface
 public interface RequestHandler {
@@ -9,4 +11,9 @@ public interface RequestHandler {
      * IllegalArgumentException for a request that makes no sense; the connection ends then.
      */
     void handle(Call call);
+
+    /** Completes when the call may begin. The later calls of its connection wait behind it. Network loop, once. */
+    default CompletableFuture<Void> prepare(Call call) {
+        return CompletableFuture.completedFuture(null);
+    }
 }

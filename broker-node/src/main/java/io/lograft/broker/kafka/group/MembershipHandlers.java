@@ -44,6 +44,11 @@ public final class MembershipHandlers {
 
     public void join(Call call) {
         JoinGroupRequestData request = call.request();
+        if (request.sessionTimeoutMs() <= 0) {
+            // Only in the native API does 0 stand for the broker's default.
+            call.answer(notJoined(call, Errors.INVALID_SESSION_TIMEOUT.code(), request.memberId()));
+            return;
+        }
         if (call.version() >= ASKS_FOR_ID
                 && request.memberId().isEmpty()
                 && KafkaFields.orEmpty(request.groupInstanceId()).isEmpty()) {

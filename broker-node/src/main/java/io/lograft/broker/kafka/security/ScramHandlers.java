@@ -5,9 +5,12 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.Repeats;
 import io.lograft.broker.service.AccessChanges;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,9 +40,15 @@ public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
         Stream<String> users = request.users() == null || request.users().isEmpty()
                 ? cluster.access(StoredPassword.class).map(StoredPassword::user)
                 : request.users().stream().map(UserName::name);
+        Set<String> repeated = Repeats.in(Objects.requireNonNullElse(request.users(), List.of()), UserName::name);
         call.answer(new DescribeUserScramCredentialsResponseData()
                 .setResults(users.distinct()
-                        .map(user -> described(user, stored(call, user)))
+                        .map(user -> repeated.contains(user)
+                                ? new DescribeUserScramCredentialsResult()
+                                        .setUser(user)
+                                        .setErrorCode(Errors.DUPLICATE_RESOURCE.code())
+                                        .setErrorMessage("the request names the user twice")
+                                : described(user, stored(call, user)))
                         .toList()));
     }
 
@@ -73,6 +82,9 @@ public record ScramHandlers(KafkaCluster cluster, AccessChanges changes) {
             Call call, String user, List<ScramCredentialUpsertion> put, List<ScramCredentialDeletion> removed) {
         AlterUserScramCredentialsResult result = new AlterUserScramCredentialsResult().setUser(user);
         try {
+            if (user.isEmpty()) {
+                throw Errors.UNACCEPTABLE_CREDENTIAL.exception("the user's name is empty");
+            }
             return changes.alter(
                             call.caller(),
                             put.stream()

@@ -201,7 +201,7 @@ final class ShareCall {
         // While the user's share of the memory is used up, the fetch waits out its time without a partition.
         CompletableFuture<List<Acquired>> acquired = session.worker()
                 .acquire(new Demand(
-                        bytesMax == 0 ? List.of() : allowed,
+                        bytesMax == 0 || request.maxBytes() == 0 ? List.of() : allowed,
                         request.maxRecords(),
                         Math.clamp(request.maxBytes(), 1, Math.max(1, bytesMax)),
                         request.shareAcquireMode() == ShareRecordHandlers.RECORD_LIMIT,

@@ -33,6 +33,23 @@ class ConfigLoaderTest {
 
     /** What others are told, and what the quorum is formed of, is read again by brokers and people. */
     @Test
+    void aValueThatDoesNotHoldGetsANote() throws Exception {
+        ConfigReading reading = read(file("""
+                kafka.produce.gather.ms=5
+                group.consumer.session.timeout.ms=600
+                group.share.heartbeat.interval.ms=20000
+                """));
+        assertThat(reading.settings().get("group.consumer.session.timeout.ms").text())
+                .isEqualTo("1000");
+        assertThat(reading.notes())
+                .satisfiesExactly(
+                        note -> assertThat(note).contains("kafka.produce.gather.ms", "has no effect"),
+                        note -> assertThat(note)
+                                .contains("group.consumer.session.timeout.ms=600", "is changed to 1000"),
+                        note -> assertThat(note).contains("group.share.heartbeat.interval.ms=20000", "every 15000 ms"));
+    }
+
+    @Test
     void aBrokerAtAnIpv6AddressIsAVoterThere() throws ConfigException {
         BrokerConfig config = load("listeners=grpc://[::1]:7500,raft://[::1]:7501,http://[::1]:7502");
         assertThat(config.metadata().voters()).containsExactly(VoterAddress.parse("1@[::1]:7501/7500"));

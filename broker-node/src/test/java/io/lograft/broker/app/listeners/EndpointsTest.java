@@ -19,12 +19,14 @@ import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.WatchMetadataRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -75,6 +77,17 @@ class EndpointsTest {
         peers.close();
         security.close();
         transport.close();
+    }
+
+    @Test
+    void aBrokerWithoutMetadataSendsClientsOnAndServesOperators() {
+        var metadata = MetadataServiceGrpc.newBlockingStub(channel);
+        assertThatThrownBy(() -> metadata.watchMetadata(WatchMetadataRequest.getDefaultInstance())
+                        .next())
+                .hasMessageContaining("UNAVAILABLE: this broker is starting");
+        // The service implements nothing, and says so.
+        assertThatThrownBy(() -> metadata.describeCluster(DescribeClusterRequest.getDefaultInstance()))
+                .hasMessageContaining("is unimplemented");
     }
 
     @Test
@@ -251,7 +264,7 @@ class EndpointsTest {
     }
 
     private void open(Endpoints ports) throws IOException {
-        ports.start(detail -> metrics.scrape() + "detail " + detail, routes -> {});
+        ports.start(LeaderWaits.NONE, detail -> metrics.scrape() + "detail " + detail, routes -> {});
     }
 
     private static NodeSecurity open() {

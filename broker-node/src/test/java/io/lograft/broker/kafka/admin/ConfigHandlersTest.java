@@ -168,8 +168,44 @@ final class ConfigHandlersTest {
     }
 
     @Test
-    void aBatchLimitThatCannotHoldReadsBackLowered() {
-        assertThat(alter(TOPIC, "orders", SET, "max.message.bytes", "52428800")).isEqualTo(Errors.NONE);
+    void aValueThatCannotHoldIsRefused() {
+        assertThat(alter(TOPIC, "orders", SET, "max.message.bytes", "52428800")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(TOPIC, "orders", SET, "max.message.bytes", "16MB")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(TOPIC, "orders", SET, "max.message.bytes", "16773120")).isEqualTo(Errors.NONE);
+        assertThat(alter(BROKER, "", SET, "message.max.bytes", "16773121")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(GROUP, "g", SET, "consumer.session.timeout.ms", "999")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(GROUP, "g", SET, "consumer.session.timeout.ms", "1h")).isEqualTo(Errors.INVALID_CONFIG);
+        assertThat(alter(GROUP, "g", SET, "consumer.session.timeout.ms", "1000"))
+                .isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void aKeyOrAResourceThatIsNamedTwiceIsRefused() {
+        AlterConfigsResource resource =
+                new AlterConfigsResource().setResourceType(TOPIC).setResourceName("orders");
+        resource.configs().add(new AlterableConfig().setName("retention.ms").setValue("5"));
+        IncrementalAlterConfigsRequestData resourceTwice = new IncrementalAlterConfigsRequestData();
+        resourceTwice.resources().add(resource.duplicate());
+        resourceTwice.resources().add(resource.duplicate());
+        resource.configs().add(new AlterableConfig().setName("retention.ms").setValue("6"));
+        IncrementalAlterConfigsRequestData keyTwice = new IncrementalAlterConfigsRequestData();
+        keyTwice.resources().add(resource);
+
+        for (IncrementalAlterConfigsRequestData request : List.of(resourceTwice, keyTwice)) {
+            assertThat(((IncrementalAlterConfigsResponseData) broker.ask(ApiKeys.INCREMENTAL_ALTER_CONFIGS, request))
+                            .responses())
+                    .extracting(result -> Errors.forCode(result.errorCode()))
+                    .containsOnly(Errors.INVALID_REQUEST);
+        }
+        assertThat(described(TOPIC, "orders", "retention.ms")).startsWith("1000 of");
+    }
+
+    @Test
+    void aStoredBatchLimitThatCannotHoldReadsBackLoweredAndBlocksNoOtherChange() {
+        broker.metadata()
+                .submit(new MetadataCommand.AlterTopic(
+                        "orders", new TreeMap<>(Map.of("max.message.bytes", "52428800")), new TreeSet<>(), false));
+        assertThat(alter(TOPIC, "orders", SET, "retention.ms", "5")).isEqualTo(Errors.NONE);
         assertThat(described(TOPIC, "orders", "max.message.bytes"))
                 .startsWith(ProduceRules.BATCH_BYTES_LIMIT + " of 1");
     }

@@ -32,6 +32,22 @@ final class TopicHandlersTest {
     }
 
     @Test
+    void aTopicThatIsNamedTwiceGetsNoPartitions() {
+        CreatePartitionsRequestData request = new CreatePartitionsRequestData();
+        for (int count : List.of(4, 5)) {
+            request.topics()
+                    .add(new CreatePartitionsTopic()
+                            .setName("orders")
+                            .setCount(count)
+                            .setAssignments(null));
+        }
+        assertThat(((CreatePartitionsResponseData) broker.ask(ApiKeys.CREATE_PARTITIONS, request)).results())
+                .extracting(result -> Errors.forCode(result.errorCode()))
+                .containsExactly(Errors.INVALID_REQUEST, Errors.INVALID_REQUEST);
+        assertThat(replicas("orders")).hasSize(3);
+    }
+
+    @Test
     void replicasAreWhereTheClientWantsThem() {
         CreatableTopicResult made = create("placed", List.of(1, 2), List.of(2, 1));
         assertThat(made.errorMessage()).isNull();
@@ -49,7 +65,8 @@ final class TopicHandlersTest {
                 .isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
         assertThat(Errors.forCode(create("a", List.of(1), List.of(1, 2)).errorCode()))
                 .isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
-        assertThat(addPartition("orders", 4, List.of(1))).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
+        assertThat(addPartition("orders", 4, List.of(1))).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
+        assertThat(addPartition("orders", 4, List.of())).isEqualTo(Errors.INVALID_REPLICA_ASSIGNMENT);
     }
 
     @SafeVarargs

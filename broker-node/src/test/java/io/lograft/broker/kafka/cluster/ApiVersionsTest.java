@@ -3,7 +3,6 @@ package io.lograft.broker.kafka.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedBroker;
-import io.lograft.broker.kafka.SampleRequests;
 import io.lograft.broker.kafka.ServedBroker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -79,17 +78,6 @@ final class ApiVersionsTest {
         assertThat(after.finalizedFeatures().find("transaction.version").maxVersionLevel())
                 .isEqualTo((short) 2);
         assertThat(after.apiKeys().find(ApiKeys.END_TXN.id).maxVersion()).isEqualTo((short) 5);
-    }
-
-    @Test
-    void aBrokerWithoutMetadataAnswersNothing() {
-        broker.metadata().forget();
-
-        for (ApiKeys api : broker.served()) {
-            EmbeddedChannel client = broker.send(SampleRequests.frame(api, api.latestVersion(false)));
-            assertThat(client.isOpen()).as(api.name).isFalse();
-            assertThat(client.outboundMessages()).as(api.name).isEmpty();
-        }
     }
 
     private String clusterId() {

@@ -17,6 +17,15 @@ import org.junit.jupiter.api.Test;
 /** Members of classic groups. */
 final class MembershipHandlersTest {
     @Test
+    void aSessionTimeoutOfZeroIsRefused() {
+        try (ServedBroker broker = new ServedBroker()) {
+            JoinGroupResponseData told =
+                    (JoinGroupResponseData) broker.ask(ApiKeys.JOIN_GROUP, new JoinGroupRequestData().setGroupId("g"));
+            assertThat(Errors.forCode(told.errorCode())).isEqualTo(Errors.INVALID_SESSION_TIMEOUT);
+        }
+    }
+
+    @Test
     void aMemberCanLeaveWhileItsFirstJoinWaits() {
         try (ServedBroker broker = new ServedBroker()) {
             short version = ApiKeys.JOIN_GROUP.latestVersion();

@@ -46,6 +46,12 @@ final class ShareSessionTest {
     }
 
     @Test
+    void aFetchOfNoBytesAsksForNoRecords() {
+        ask(client, fetch(0).setMaxBytes(0));
+        assertThat(queues.demands).containsExactly(new Demand(List.of(), 10, 1, false, 500));
+    }
+
+    @Test
     void anAnswerHasTheBatchesAndTheLeasedRanges() {
         queues.records = Optional.of(List.of(leased(100)));
 

@@ -1,0 +1,48 @@
+package io.lograft.broker.api.access;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.broker.transport.RelayRegistry;
+import io.lograft.proto.v1.AdminServiceGrpc;
+import io.lograft.proto.v1.DiagnosticsServiceGrpc;
+import io.lograft.proto.v1.HistoryServiceGrpc;
+import io.lograft.proto.v1.LogDirectoryServiceGrpc;
+import io.lograft.proto.v1.MetadataServiceGrpc;
+import io.lograft.proto.v1.OperationsServiceGrpc;
+import io.lograft.proto.v1.RemoteStorageServiceGrpc;
+import io.lograft.proto.v1.SecurityServiceGrpc;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Says which calls a broker serves before it has the cluster's metadata: those by which operators find out why it has
+ * none. It refuses all others at once, so that clients try the next broker, as they do after a stopped one.
+ */
+final class StartingCalls {
+    private static final Set<String> SERVICES = Set.of(
+            DiagnosticsServiceGrpc.SERVICE_NAME, HistoryServiceGrpc.SERVICE_NAME, LogDirectoryServiceGrpc.SERVICE_NAME);
+
+    private static final Set<String> METHODS = Stream.of(
+                    MetadataServiceGrpc.getDescribeClusterMethod(),
+                    AdminServiceGrpc.getDescribeQuorumMethod(),
+                    AdminServiceGrpc.getDescribeFencingMethod(),
+                    OperationsServiceGrpc.getListEventsMethod(),
+                    OperationsServiceGrpc.getListProblemsMethod(),
+                    OperationsServiceGrpc.getDescribeLoadMethod(),
+                    OperationsServiceGrpc.getDescribeSettingsMethod(),
+                    OperationsServiceGrpc.getSaveMetadataMethod(),
+                    RemoteStorageServiceGrpc.getDescribeStorageMethod(),
+                    SecurityServiceGrpc.getDescribeSecurityMethod())
+            .map(MethodDescriptor::getFullMethodName)
+            .collect(Collectors.toUnmodifiableSet());
+
+    private StartingCalls() {}
+
+    static boolean isServed(MethodDescriptor<?, ?> method) {
+        return RpcRules.of(method).audience() != RpcRule.Audience.SIGNED_IN
+                || method.getFullMethodName().startsWith("grpc.")
+                || method.getFullMethodName().startsWith(RelayRegistry.PREFIX)
+                || SERVICES.contains(method.getServiceName())
+                || METHODS.contains(method.getFullMethodName());
+    }
+}

@@ -1,0 +1,61 @@
+package io.lograft.broker.app.listeners;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+
+/**
+ * A port that a starting broker will listen at. Until then it refuses connections, as that of a stopped broker does.
+ */
+final class ReservedPort implements AutoCloseable {
+    /** Other systems drop the connections to a bound port that does not listen, so clients would wait for a timeout. */
+    private static final boolean IS_HELD = System.getProperty("os.name").equals("Linux");
+
+    private final SocketChannel socket;
+    private final InetSocketAddress address;
+
+    private ReservedPort(SocketChannel socket, InetSocketAddress address) {
+        this.socket = socket;
+        this.address = address;
+    }
+
+    /** Throws if another program listens there, or if the address is none of this machine. */
+    static ReservedPort at(InetSocketAddress address) throws IOException {
+        if (address.isUnresolved()) {
+            throw new UnknownHostException("the host " + address.getHostString() + " has no address");
+        }
+        try {
+            return bind(SocketChannel.open(), address);
+        } catch (BindException inUse) {
+            // The connections of the last run may linger. Such a reservation does not keep other programs out.
+            return bind(SocketChannel.open().setOption(StandardSocketOptions.SO_REUSEADDR, true), address);
+        }
+    }
+
+    private static ReservedPort bind(SocketChannel socket, InetSocketAddress address) throws IOException {
+        try {
+            int port = socket.bind(address).socket().getLocalPort();
+            if (!IS_HELD) {
+                socket.close();
+            }
+            return new ReservedPort(socket, new InetSocketAddress(address.getAddress(), port));
+        } catch (IOException unusable) {
+            socket.close();
+            throw unusable;
+        }
+    }
+
+    /** With the port that the system chose, if 0 was asked for. */
+    InetSocketAddress address() {
+        return address;
+    }
+
+    /** Frees the port for its listener. */
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,90 @@
+package io.lograft.broker.service;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds values that the quorum accepts, but that brokers cannot keep to. A client's change with such a value is refused.
+ * The quorum still takes it, as it must decide old log entries as before, and as mirrors and restores copy settings. Pure.
+ */
+public final class SettingLimits {
+    private SettingLimits() {}
+
+    /** For settings of a topic, as people write them. */
+    static Optional<CommandReply> refusalOfTopic(Map<String, String> written) {
+        return refusal(ofTopic(written));
+    }
+
+    /** The same for settings of brokers or of a group. */
+    static Optional<CommandReply> refusal(SettingsOwner owner, Map<String, String> written) {
+        return refusal(of(owner, written));
+    }
+
+    /** For the settings of a group, as the session timeouts that this broker allows decide. */
+    public static Optional<CommandReply> refusalOfSession(SettingSources broker, Map<String, String> written) {
+        Setting<Integer> session = SettingTable.CONSUMER_SESSION;
+        int least = startedWith(broker, SettingTable.GROUP_SESSION_MIN);
+        int most = startedWith(broker, SettingTable.GROUP_SESSION_MAX);
+        return Optional.ofNullable(written.get(session.keys().group()))
+                .map(session::plainIfUnderstood)
+                .filter(session::allows)
+                .map(session::read)
+                .filter(ms -> ms < least || ms > most)
+                .map(ms -> CommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        session.keys().group() + "=" + ms + " is not between " + SettingTable.GROUP_SESSION_MIN.key()
+                                + " (" + least + ") and " + SettingTable.GROUP_SESSION_MAX.key() + " (" + most + ")"));
+    }
+
+    private static int startedWith(SettingSources broker, Setting<Integer> setting) {
+        return setting.read(broker.startedWith(setting).orElseThrow());
+    }
+
+    /**
+     * A value beyond a limit.
+     *
+     * @param effective the value that holds in its place
+     */
+    public record Excess(String key, String written, String effective) {}
+
+    public static List<Excess> ofTopic(Map<String, String> settings) {
+        Map<String, Setting<?>> known = SettingTable.ofTopics();
+        return excesses(known::get, settings);
+    }
+
+    public static List<Excess> of(SettingsOwner owner, Map<String, String> settings) {
+        return excesses(
+                key -> owner.kind() == SettingsOwner.Kind.GROUP
+                        ? SettingTable.ofGroups().get(key)
+                        : SettingTable.ofBrokers().get(SettingTable.brokerKey(key)),
+                settings);
+    }
+
+    private static List<Excess> excesses(Function<String, Setting<?>> table, Map<String, String> settings) {
+        List<Excess> found = new ArrayList<>();
+        settings.forEach((key, value) -> {
+            Setting<?> setting = table.apply(key);
+            if (setting != null && setting.allows(setting.plainIfUnderstood(value)) && setting.isAdjusted(value)) {
+                found.add(new Excess(key, value.strip(), setting.plain(value)));
+            }
+        });
+        return found;
+    }
+
+    private static Optional<CommandReply> refusal(List<Excess> excesses) {
+        return excesses.stream()
+                .findFirst()
+                .map(excess -> CommandReply.refused(
+                        ErrorCode.INVALID_CONFIG,
+                        excess.key() + "=" + excess.written() + " is beyond what Lograft supports; the limit is "
+                                + excess.effective()));
+    }
+}
