@@ -32,7 +32,7 @@ abstract class DeadLetterCases {
         asRoot.create(NewQueue.of("eve", "eve").withDeadLetterTopic(""));
         cluster.put(
                 AccessRule.allow("eve", Operation.ALL, "topic:eve*"),
-                AccessRule.allow("eve", Operation.ALL, "group:eve"),
+                AccessRule.allow("eve", Operation.ALL, "group:eve*"),
                 AccessRule.allow("eve", Operation.ALL, "group:pay"));
         cluster.settle();
 
@@ -46,9 +46,12 @@ abstract class DeadLetterCases {
             assertThatThrownBy(() -> sdk.queues().redrive("pay")).hasMessageContaining("may not read topic:dlq.pay");
 
             choose(kafka, "eve", "eve-dead");
+            choose(kafka, "eve-later", "eve-dead");
             cluster.settle();
             assertThat(sdk.queues().redrive("eve")).isEqualTo(new Queues.Redriven(0, 0));
         }
+        assertThatThrownBy(() -> asRoot.create(NewQueue.of("eve-later", "payslips")))
+                .hasMessageContaining("has the dead-letter topic eve-dead already");
         assertThat(asRoot.describe("pay").settings()).containsEntry(QueueKeys.DEAD_LETTER_TOPIC, "dlq.pay");
     }
 

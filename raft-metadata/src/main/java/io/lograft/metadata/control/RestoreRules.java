@@ -154,6 +154,10 @@ public final class RestoreRules {
 
     /** The records that were not uploaded are lost, so the epoch before this one counts as unclean. */
     static PartitionRecord continued(PartitionRecord created, int epoch) {
+        return startingAt(created, epoch, epoch - 1);
+    }
+
+    private static PartitionRecord startingAt(PartitionRecord created, int epoch, int lastUncleanEpoch) {
         return new PartitionRecord(
                 created.id(),
                 created.replicas(),
@@ -163,8 +167,15 @@ public final class RestoreRules {
                 created.leader(),
                 epoch,
                 epoch,
-                epoch - 1,
+                lastUncleanEpoch,
                 Optional.empty());
+    }
+
+    /** In a restored topic, every epoch below that of the restore stands for offsets from before it. */
+    static PartitionRecord addedTo(TopicImage topic, PartitionRecord created) {
+        return topic.restoredEpoch() == 0
+                ? created
+                : startingAt(created, topic.restoredEpoch(), created.lastUncleanEpoch());
     }
 
     /** Why this cluster cannot be restored from that one; empty if it can, or if that restore has begun already. */

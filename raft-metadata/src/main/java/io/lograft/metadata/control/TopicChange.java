@@ -228,7 +228,10 @@ final class TopicChange {
             PartitionRecord created = partitionRecord(id, placement.get(index));
             // After a restore of older metadata, remote storage may hold the records of a partition that they lack.
             boolean hasUploads = image.remote().log(id).hasManifest();
-            records.add(hasUploads ? RestoreRules.continued(created, RestoreRules.nextEpoch(topic)) : created);
+            records.add(
+                    hasUploads
+                            ? RestoreRules.continued(created, RestoreRules.nextEpoch(topic))
+                            : RestoreRules.addedTo(topic, created));
         }
         return new Decision(
                 records,

@@ -1,6 +1,7 @@
 package io.lograft.broker.api.queue;
 
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.service.CommandSubmitter;
@@ -10,6 +11,7 @@ import io.lograft.broker.service.ShareGroups;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.AlterQueueResponse;
@@ -44,6 +46,8 @@ record QueueAdministration(
                         CreateQueueResponse.newBuilder().setExisted(true).build());
             }
             facts.checkPauses(request.getSettingsMap(), request.getTopicsList());
+            caller.filter(user -> user.gatekeeper().mode() != SecurityMode.OPEN)
+                    .ifPresent(user -> refuseInherited(queue, request));
             SortedMap<String, String> settings = new TreeMap<>(request.getDefaultSettingsMap());
             // A dead-letter topic that the group has already is checked and prepared like a new one.
             settings.replaceAll(ownSettings(queue)::getOrDefault);
@@ -59,6 +63,20 @@ record QueueAdministration(
                             .setPreparesDeadLetterTopic(true)
                             .build());
         });
+    }
+
+    /** Another user may have chosen it before the queue had topics, and so without the right to read them. */
+    private void refuseInherited(String queue, CreateQueueRequest request) {
+        String key = SettingTable.SHARE_DEAD_LETTER_TOPIC.key();
+        String inherited = ownSettings(queue).getOrDefault(key, "");
+        if (!inherited.isEmpty()
+                && !request.containsSettings(key)
+                && !inherited.equals(request.getDefaultSettingsOrDefault(key, ""))) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_CONFIG,
+                    "the group '" + queue + "' has the dead-letter topic " + inherited
+                            + " already; name that topic or another one, for example with --dead-letter");
+        }
     }
 
     CompletableFuture<AlterQueueResponse> alter(Optional<Caller> caller, AlterQueueRequest request) {

@@ -62,7 +62,7 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
         return new GroupShard(
                 settings,
                 factory,
-                new ImageCatalog(image.get(), mayRead),
+                new ImageCatalog(image.get(), image, mayRead),
                 clientId -> (clientId.isEmpty() ? "member" : clientId) + "-" + UUID.randomUUID());
     }
 
@@ -92,7 +92,7 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
     /** The metadata changed: groups hear of topics and partitions that came or went. Metadata loop. */
     public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
-            TopicCatalog catalog = new ImageCatalog(now, mayRead);
+            TopicCatalog catalog = new ImageCatalog(now, image, mayRead);
             runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
         }
     }

@@ -13,16 +13,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 
 /**
- * The topics of an image, as groups see them. Immutable, but for the list of names, which is made when it is needed.
+ * The topics of an image, as groups see them. Immutable, but for the leader epochs, and the list of names, which is made
+ * when it is needed.
  */
 final class ImageCatalog implements TopicCatalog {
     private final ClusterImage image;
+    private final Supplier<ClusterImage> newest;
     private final BiPredicate<String, String> mayRead;
     private volatile List<String> names;
 
-    ImageCatalog(ClusterImage image, BiPredicate<String, String> mayRead) {
+    /** {@code newest} is needed only for leader epochs, as an election makes no new catalog. */
+    ImageCatalog(ClusterImage image, Supplier<ClusterImage> newest, BiPredicate<String, String> mayRead) {
+        this.newest = newest;
         this.mayRead = mayRead;
         this.image = image;
     }
@@ -75,17 +80,26 @@ final class ImageCatalog implements TopicCatalog {
 
     @Override
     public int leaderEpoch(PartitionId partition) {
-        return storesProcedures()
-                ? image.partition(partition).map(PartitionImage::leaderEpoch).orElse(-1)
-                : -1;
+        if (!storesProcedures()) {
+            return -1;
+        }
+        // An offset that is committed before the groups hear of a restore must count as one from before it.
+        ClusterImage now = newest.get();
+        ClusterImage known = restoredEpoch(now, partition) == restoredEpoch(image, partition)
+                        && now.partition(partition).isPresent()
+                ? now
+                : image;
+        return known.partition(partition).map(PartitionImage::leaderEpoch).orElse(-1);
+    }
+
+    private static int restoredEpoch(ClusterImage in, PartitionId partition) {
+        return in.topic(partition.topic()).map(TopicImage::restoredEpoch).orElse(0);
     }
 
     @Override
     public OptionalLong restoredEnd(PartitionId partition, int leaderEpoch) {
-        int restoredEpoch =
-                image.topic(partition.topic()).map(TopicImage::restoredEpoch).orElse(0);
-        // A partition that was added after the restore counts its epochs from zero.
-        if (restoredEpoch == 0 || leaderEpoch >= restoredEpoch || leaderEpoch(partition) < restoredEpoch) {
+        int restoredEpoch = restoredEpoch(image, partition);
+        if (restoredEpoch == 0 || leaderEpoch >= restoredEpoch) {
             return OptionalLong.empty();
         }
         RemoteExtent uploaded = image.remote().log(partition).extent();

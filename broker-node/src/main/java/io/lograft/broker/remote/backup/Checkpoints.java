@@ -43,23 +43,24 @@ record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends) {
                 .flatMap(topic -> topic.partitions().stream().map(one -> new PartitionId(topic.id(), one.partition())));
     }
 
-    /** {@code before} is empty if the former backup cannot be read. */
+    /** {@code before} is empty if it is not known what the groups had before. */
     List<SavedStage> next(
             Optional<OffsetsBackup> before, List<SavedOffset> offsets, Map<String, Set<TopicId>> outputs) {
         Optional<List<SavedStage>> formerStages = before.flatMap(OffsetsBackup::stages);
         Map<String, SavedStage> stages = new HashMap<>();
         formerStages.orElse(List.of()).forEach(stage -> stages.put(stage.group(), stage));
-        Map<String, List<SavedOffset>> formerOffsets =
-                SavedOffset.byGroup(before.map(OffsetsBackup::offsets).orElse(List.of()));
+        Set<String> formerGroups = SavedOffset.byGroup(
+                        before.map(OffsetsBackup::offsets).orElse(List.of()))
+                .keySet();
         List<SavedStage> next = new ArrayList<>();
         SavedOffset.byGroup(offsets).forEach((group, own) -> {
             SortedSet<TopicId> written = new TreeSet<>(outputs.getOrDefault(group, Set.of()));
             List<Checkpoint> checkpoints = new ArrayList<>();
             if (stages.containsKey(group)) {
                 checkpoints.addAll(stages.get(group).checkpoints());
-            } else if (formerStages.isPresent() || (before.isPresent() && !formerOffsets.containsKey(group))) {
-                // The group had written nothing at the time of the former backup.
-                checkpoints.add(new Checkpoint(formerOffsets.getOrDefault(group, List.of()), new TreeMap<>()));
+            } else if (before.isPresent() && !formerGroups.contains(group)) {
+                // A group that had no offsets at the time of the former backup had written nothing either.
+                checkpoints.add(new Checkpoint(List.of(), new TreeMap<>()));
             }
             written.removeIf(
                     topic -> image.topic(topic).isEmpty() && !image.remote().isRestorable(topic));

@@ -23,7 +23,7 @@ final class OffsetSeries {
     private final String directory;
     private final BackupSeries series;
 
-    /** Empty if the former backups are damaged. */
+    /** Empty if the former backups are damaged, or are those of another cluster. */
     private Optional<OffsetsBackup> last = Optional.empty();
 
     private boolean isLoaded;
@@ -79,7 +79,13 @@ final class OffsetSeries {
                                 series.warn("cannot read the last backup", failure);
                                 return;
                             }
+                            // The groups of a restored cluster are older than its first backup.
                             last = newest.notes().isEmpty()
+                                            && context.image()
+                                                    .get()
+                                                    .remote()
+                                                    .origin()
+                                                    .isEmpty()
                                     ? newest.content()
                                             .or(() -> Optional.of(new OffsetsBackup(List.of(), Optional.empty())))
                                     : newest.content();

@@ -13,6 +13,7 @@ import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import java.util.ArrayList;
@@ -94,11 +95,20 @@ public final class ClusterRestore {
                     .setUrl(ownUrl.orElse(""))
                     .setExecute(true)
                     .build();
-            var unused = inTurn(
-                            request,
-                            entries -> context.quorum().apply(new MetadataCommand.AlterAccess(entries, List.of())))
+            var unused = inTurn(request, entries -> completedFuture(withoutCaller(image())))
                     .whenComplete(ClusterRestore::logOutcome);
         }
+    }
+
+    /** Only a caller may change users and ACLs. Once that step is over, what is missing was left out on purpose. */
+    private static CommandReply withoutCaller(ClusterImage image) {
+        boolean isOver = !image.remote().logs().isEmpty()
+                || image.topics().stream().anyMatch(topic -> topic.restoredEpoch() > 0);
+        return isOver
+                ? CommandReply.OK
+                : CommandReply.refused(
+                        ErrorCode.RESTORE_FAILED,
+                        "it has stopped before the users and ACLs; run \"lograft cluster restore\" again");
     }
 
     private static void logOutcome(RestoreClusterResponse report, Throwable failure) {

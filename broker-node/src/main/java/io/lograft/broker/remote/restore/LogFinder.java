@@ -85,7 +85,9 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
         return StoredManifests.among(bucket, keys)
                 .thenCompose(manifests -> manifests
                         .chosen()
-                        .map(log -> withLaterObjects(log, objects))
+                        .map(log -> log.pointer().extent().isBackup()
+                                ? withLaterBackup(log, objects)
+                                : withLaterObjects(log, objects))
                         .orElseGet(() -> withoutManifest(id, objects, manifests.unreadable())));
     }
 
@@ -93,7 +95,7 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
     private CompletableFuture<Found> withLaterObjects(StoredLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
         List<Listed> later = objects.stream()
-                .filter(object -> !extent.isBackup() && nameOf(object).number() >= extent.endOffset())
+                .filter(object -> nameOf(object).number() >= extent.endOffset())
                 .filter(object -> nameOf(object).leaderEpoch() >= log.leaderEpoch())
                 .toList();
         return open(later).thenCompose(opened -> {
@@ -115,6 +117,24 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
         });
     }
 
+    /** An object of a backup may have missed a tombstone, or be part of a new upload of the whole log. So none is added. */
+    private CompletableFuture<Found> withLaterBackup(StoredLog log, List<Listed> objects) {
+        long end = log.pointer().extent().endOffset();
+        Found found = new Found(log.id(), Optional.of(log));
+        return bucket.downloads()
+                .manifest(log.pointer().manifestKey())
+                .thenApply(manifest ->
+                        manifest.entries().stream().map(RemoteObject::key).collect(Collectors.toSet()))
+                .thenCompose(named -> open(objects.stream()
+                        .filter(object ->
+                                !named.contains(object.key()) && nameOf(object).leaderEpoch() >= log.leaderEpoch())
+                        .toList()))
+                .thenApply(others -> others.stream().anyMatch(object -> object.nextOffset() > end)
+                        ? found.leaving(log.name() + " ends at offset " + end
+                                + "; a later upload has no manifest, and is not used")
+                        : found);
+    }
+
     private CompletableFuture<Found> withoutManifest(PartitionId id, List<Listed> own, Optional<String> unreadable) {
         RemoteLogRecord known = saved.remote().log(id);
         Optional<DeletedTopicRecord> topic = saved.topic(id.topic())
@@ -133,43 +153,48 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
         Manifest empty = emptyManifest(id, topic.get(), known);
         String trouble = empty.topic().name() + "-" + id.partition() + " has no manifest"
                 + unreadable.map(why -> " (" + why + ")").orElse("");
-        return chainOf(empty, own).thenCompose(chain -> {
-            if (chain.isEmpty()) {
-                String note = trouble + " and no intact last object, so it comes back empty";
-                return completedFuture(own.isEmpty() ? nothing.with(note) : nothing.leaving(note));
-            }
-            boolean hasGap = chain.getFirst().baseOffset() > known.extent().startOffset()
-                    && own.stream()
-                            .anyMatch(object ->
-                                    nameOf(object).number() < chain.getFirst().baseOffset());
-            return rebuilt(empty, chain, List.of()).thenApply(log -> {
-                Found found = new Found(id, Optional.of(log));
-                RemoteExtent extent = log.pointer().extent();
-                String note = trouble + ", so one is rebuilt from its objects, with the offsets " + extent.startOffset()
-                        + " to " + (extent.endOffset() - 1);
-                return hasGap
-                        ? found.leaving(note + "; the older objects are not used, because one is lost")
-                        : found.with(note + "; records that were deleted from its start may be back");
-            });
-        });
+        return inheritedObjects(id)
+                .thenCompose(inherited -> chainOf(empty, own, inherited).thenCompose(chain -> {
+                    List<Listed> all =
+                            Stream.concat(own.stream(), inherited.stream()).toList();
+                    if (chain.isEmpty()) {
+                        String note = trouble + " and no intact last object, so it comes back empty";
+                        return completedFuture(all.isEmpty() ? nothing.with(note) : nothing.leaving(note));
+                    }
+                    boolean hasGap =
+                            chain.getFirst().baseOffset() > known.extent().startOffset()
+                                    && all.stream()
+                                            .anyMatch(object -> nameOf(object).number()
+                                                    < chain.getFirst().baseOffset());
+                    return rebuilt(empty, chain, List.of()).thenApply(log -> {
+                        Found found = new Found(id, Optional.of(log));
+                        RemoteExtent extent = log.pointer().extent();
+                        String note = trouble + ", so one is rebuilt from its objects, with the offsets "
+                                + extent.startOffset() + " to " + (extent.endOffset() - 1);
+                        return hasGap
+                                ? found.leaving(note + "; the older objects are not used, because one is lost")
+                                : found.with(note + "; records that were deleted from its start may be back");
+                    });
+                }));
     }
 
     /** If the cluster was itself restored, the partition's older objects are those of the clusters before it. */
-    private CompletableFuture<List<RemoteObject>> chainOf(Manifest empty, List<Listed> own) {
+    private CompletableFuture<List<Listed>> inheritedObjects(PartitionId id) {
         List<String> formerClusters = Stream.concat(
                         saved.remote().origin().map(OriginRecord::source).stream(), saved.remote().takenOver().stream())
                 .distinct()
                 .toList();
-        RemoteExtent known = saved.remote().log(empty.id()).extent();
-        return Turns.each(
-                        formerClusters,
-                        1,
-                        cluster -> bucket.store().listAll(RemoteKeys.ofPartition(cluster, empty.id())))
+        RemoteExtent known = saved.remote().log(id).extent();
+        return Turns.each(formerClusters, 1, cluster -> bucket.store().listAll(RemoteKeys.ofPartition(cluster, id)))
                 .thenApply(lists -> lists.stream()
                         .flatMap(keys -> StoredManifests.ofKind(keys, RemoteKeys.OBJECT).stream())
                         .filter(object -> nameOf(object).number() < known.endOffset())
-                        .toList())
-                .thenCompose(former -> open(former))
+                        .toList());
+    }
+
+    private CompletableFuture<List<RemoteObject>> chainOf(Manifest empty, List<Listed> own, List<Listed> inherited) {
+        RemoteExtent known = saved.remote().log(empty.id()).extent();
+        return open(inherited)
                 .thenCompose(former -> open(own).thenApply(objects -> {
                     List<RemoteObject> all =
                             Stream.concat(former.stream(), objects.stream()).toList();

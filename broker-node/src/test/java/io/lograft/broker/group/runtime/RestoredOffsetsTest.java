@@ -13,6 +13,7 @@ import io.lograft.broker.group.TopicCatalog;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
@@ -85,7 +86,7 @@ final class RestoredOffsetsTest {
     }
 
     private TopicCatalog topics() {
-        return new ImageCatalog(image, (reader, topic) -> true);
+        return new ImageCatalog(image, () -> image, (reader, topic) -> true);
     }
 
     private void failOver() throws IOException {
@@ -164,6 +165,53 @@ final class RestoredOffsetsTest {
         failOver();
 
         assertThat(offset()).isEqualTo(15);
+    }
+
+    private void electInEpoch(PartitionId id, int epoch) {
+        var was = image.partition(id).orElseThrow().toRecord(id.topic());
+        image = image.apply(
+                image.index() + 1,
+                List.of(new MetadataRecord.PartitionRecord(
+                        id,
+                        was.replicas(),
+                        was.isr(),
+                        List.of(),
+                        List.of(),
+                        was.leader(),
+                        epoch,
+                        epoch,
+                        -1,
+                        Optional.empty())));
+    }
+
+    @Test
+    void anOffsetWithinTheRestoredRecordsStaysAfterAnyElections() throws IOException {
+        electInEpoch(FIRST, 5);
+        upload(80, new EpochStart(0, 0), new EpochStart(5, 20));
+        ask(commit(50));
+        deleteAndRestore();
+
+        failOver();
+
+        assertThat(offset()).isEqualTo(50);
+    }
+
+    @Test
+    void anOffsetInAPartitionThatIsAddedAfterTheRestoreStays() throws IOException {
+        int epoch = deleteAndRestore();
+        submit(new MetadataCommand.AddPartitions("orders", 2, 0));
+        PartitionId added = new PartitionId(ORDERS, 1);
+        failOver();
+        ask(new GroupRequest.CommitOffsets(
+                "billing",
+                GroupRequest.MemberRef.OUTSIDER,
+                List.of(new GroupRequest.OffsetCommit(added, 7, -1, "")),
+                GroupRequest.CommitRules.ofKafka(0)));
+        electInEpoch(added, epoch + 1);
+
+        failOver();
+
+        assertThat(standing().offsets().get(added).offset()).isEqualTo(7);
     }
 
     @Test

@@ -395,8 +395,39 @@ final class LostClusterTest {
         assertThat(second.image().remote().isBeingRestored()).isFalse();
     }
 
+    @Test
+    void onlyACallerRestoresUsersAndAcls() {
+        second.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Begin("cluster", 5)));
+        ClusterRestore successor = restore();
+        second.loop().scheduleEvery(5_000, () -> successor.continueIfAbandoned(RestoreRig.SELF));
+        second.pass(45_000);
+
+        assertThat(second.image().access()).isEmpty();
+        assertThat(second.image().remote().isBeingRestored()).isTrue();
+        run(from(URL));
+        assertRestored();
+    }
+
+    @Test
+    void theLastUploadOfACompactedTopicIsNotTakenOverWithoutItsManifest() {
+        TieredBroker compacted = new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");
+        compacted.cleanUpBy(TieredBroker.COMPACTED);
+        RestoreRig.backUp(compacted, List.of());
+        compacted.store.refuses = call -> call.startsWith("delete");
+        upload(compacted, 5);
+        upload(compacted, 5);
+        second.store.objects.clear();
+        second.store.objects.putAll(compacted.store.objects);
+        lose(compacted.pointer().manifestKey()::equals);
+
+        RestoreClusterResponse report = run(from(URL).setTakeOver(true));
+
+        assertThat(report.getNotesList()).anyMatch(note -> note.contains("a later upload has no manifest"));
+        assertThat(report.getIsTakenOver()).isFalse();
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4, 5})
+    @ValueSource(ints = {4, 5})
     void anotherBrokerFinishesWhereverTheFirstHasDied(int stepCount) {
         AtomicInteger steps = new AtomicInteger();
         second.dropsCommand = command -> steps.incrementAndGet() > stepCount;

@@ -107,6 +107,18 @@ final class StageRestoreTest {
     }
 
     @Test
+    void offsetsFromBeforeItsOutputWasKnownProveNothing() {
+        work(2);
+        coordinatorEpoch++;
+        outputs = Set.of();
+        work(2);
+        outputs = Set.of(ORDERS.topic());
+        work(1);
+
+        assertThat(plan(2).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
+    }
+
+    @Test
     void theNextCoordinatorKeepsTheCheckpoints() {
         work(2);
         work(2);
