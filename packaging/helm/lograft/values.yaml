@@ -6,7 +6,7 @@ brokers: 3
 voters: 3
 
 image:
-  # There is no published image. Build docker/Dockerfile, and push it to your registry.
+  # There is no published image. Build docker/Dockerfile, and push it to your registry. A tag or a digest may follow the name.
   repository: lograft/broker
   # Default: the chart's version.
   tag: ""
@@ -110,8 +110,8 @@ monitoring:
   # The labels by which your Prometheus selects both.
   labels: {}
 
-# How long a restarted broker must have been in sync before the next one stops. It has a new address, and Java clients
-# remember the old one for 30 seconds.
+# How long a started broker must have been in sync before its pod is ready, and the next one may stop.
+# It has a new address, and Java clients remember the old one for 30 seconds.
 minReadySeconds: 30
 terminationGracePeriodSeconds: 60
 # Lets a drain of nodes evict only one broker at a time.
@@ -119,8 +119,12 @@ disruptionBudget: true
 
 # Of the brokers' service account, for example to give them an identity in your cloud.
 serviceAccountAnnotations: {}
+# Of all pods.
 podAnnotations: {}
 podLabels: {}
+# Of the jobs' pods, where they win over the two above. Use them to keep a mesh's sidecar out, as a job with one never ends.
+jobAnnotations: {}
+jobLabels: {}
 nodeSelector: {}
 tolerations: []
 affinity: {}

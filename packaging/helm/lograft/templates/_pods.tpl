@@ -19,8 +19,41 @@ tolerations: {{ toJson . }}
 {{- end }}
 {{- end -}}
 
+{{/*
+The scheduler ignores all soft spread constraints on a node that lacks the label of one of them, such as a zone. This
+preference keeps the brokers on different nodes there too.
+*/}}
+{{- define "lograft.affinity" -}}
+{{- $affinity := deepCopy .Values.affinity -}}
+{{- $apart := $affinity.podAntiAffinity | default dict -}}
+{{- $brokers := dict "matchLabels" (include "lograft.brokerLabels" . | fromYaml) -}}
+{{- $term := dict "weight" 100 "podAffinityTerm" (dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $brokers) -}}
+{{- $key := "preferredDuringSchedulingIgnoredDuringExecution" -}}
+{{- $_ := set $apart $key (append (index $apart $key | default list) $term) -}}
+{{- set $affinity "podAntiAffinity" $apart | toJson -}}
+{{- end -}}
+
+{{/* The repository may be a whole reference, with a tag or a digest. A colon before the last slash belongs to a port. */}}
+{{- define "lograft.image" -}}
+{{- $image := .Values.image -}}
+{{- if not (regexMatch "[:@][^/]*$" $image.repository) -}}
+{{ $image.repository }}:{{ $image.tag | default .Chart.AppVersion }}
+{{- else if $image.tag -}}
+{{- fail "image.repository has a tag or a digest already, so remove that or image.tag" -}}
+{{- else -}}
+{{ $image.repository }}
+{{- end -}}
+{{- end -}}
+
+{{/* The labels and annotations of the pods that run one command. */}}
+{{- define "lograft.commandMetadata" -}}
+{{- $own := include "lograft.instanceLabels" . | fromYaml | merge (dict "app.kubernetes.io/component" "job") -}}
+annotations: {{ merge (dict) .Values.jobAnnotations .Values.podAnnotations | toJson }}
+labels: {{ merge $own .Values.jobLabels .Values.podLabels | toJson }}
+{{- end -}}
+
 {{- define "lograft.containerDefaults" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+image: {{ include "lograft.image" . | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
@@ -96,9 +129,7 @@ volumes:
 backoffLimit: {{ .retries }}
 template:
   metadata:
-    labels:
-      {{- include "lograft.instanceLabels" .root | nindent 6 }}
-      app.kubernetes.io/component: job
+    {{- include "lograft.commandMetadata" .root | nindent 4 }}
   spec:
     {{- include "lograft.commandPod" . | nindent 4 }}
 {{- end -}}

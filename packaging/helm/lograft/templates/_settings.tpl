@@ -61,7 +61,10 @@ remote.storage.credentials={{ if .secret }}file:/etc/lograft/remote-storage{{ el
 {{- fail "the values of remoteStorage have no effect without remoteStorage.url" -}}
 {{- end -}}
 {{- end -}}
-{{- range $key, $_ := .Values.settings -}}
+{{- range $key, $value := .Values.settings -}}
+{{- if and (kindIs "float64" $value) (or (ge $value 9007199254740992.0) (le $value -9007199254740992.0)) -}}
+{{- fail (printf "Helm would round the number of %s, so put it in quotes" $key) -}}
+{{- end -}}
 {{- with get $owners $key -}}
 {{- fail (printf "the chart sets %s itself, so remove it from settings; %s" $key .) -}}
 {{- end -}}

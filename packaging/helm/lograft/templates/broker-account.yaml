@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- $name := include "lograft.name" . -}}
 apiVersion: v1
 kind: ServiceAccount

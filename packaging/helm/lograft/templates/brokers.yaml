@@ -1,7 +1,8 @@
+{{- include "lograft.fillValues" . -}}
 {{- $name := include "lograft.name" . -}}
 {{- $hasTls := include "lograft.hasTls" . -}}
 {{- $ports := .Values.ports -}}
-{{- $remote := .Values.remoteStorage | default dict -}}
+{{- $remote := .Values.remoteStorage -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,7 +12,6 @@ spec:
   serviceName: {{ $name }}-brokers
   # A new quorum forms only when all voters are up, so no pod may wait for another. Updates still go one by one.
   podManagementPolicy: Parallel
-  minReadySeconds: {{ .Values.minReadySeconds }}
   selector:
     matchLabels:
       {{- include "lograft.brokerLabels" . | nindent 6 }}
@@ -33,9 +33,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
-      {{- with .Values.affinity }}
-      affinity: {{ toJson . }}
-      {{- end }}
+      affinity: {{ include "lograft.affinity" . }}
       topologySpreadConstraints:
         {{- $spread := dict "kubernetes.io/hostname" .Values.spread.nodes }}
         {{- $_ := set $spread .Values.racks.nodeLabel .Values.spread.racks }}
@@ -124,11 +122,13 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # A rolling restart and the disruption budget both wait for this.
+          # A rolling restart and the disruption budget both wait for this. The pause is part of it, because a drain ignores
+          # minReadySeconds, and so does a StatefulSet with parallel pods before Kubernetes 1.34.
           readinessProbe:
             httpGet: {path: "/readyz?in-sync", port: http}
             periodSeconds: 2
             timeoutSeconds: 5
+            successThreshold: {{ add1 (div (add1 .Values.minReadySeconds) 2) }}
             failureThreshold: 5
           terminationMessagePolicy: FallbackToLogsOnError
           resources: {{ toJson .Values.resources }}

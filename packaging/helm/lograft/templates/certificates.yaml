@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- if and (include "lograft.hasTls" .) .Values.security.issueCertificates }}
 {{- $name := include "lograft.name" . }}
 {{- $namespace := .Release.Namespace }}

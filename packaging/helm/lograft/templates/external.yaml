@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- /* What the services for clients outside have in common, from (list $ SUFFIX HOST). */}}
 {{- define "lograft.externalService" -}}
 {{- $ := first . -}}

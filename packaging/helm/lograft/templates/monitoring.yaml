@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- $name := include "lograft.name" . -}}
 {{- $monitoring := .Values.monitoring -}}
 {{- $hasTls := include "lograft.hasTls" . -}}

@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- $ports := .Values.ports -}}
 # Clients inside Kubernetes bootstrap here.
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- include "lograft.checkValues" . -}}
 apiVersion: v1
 kind: ConfigMap

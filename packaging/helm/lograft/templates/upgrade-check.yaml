@@ -1,3 +1,4 @@
+{{- include "lograft.fillValues" . -}}
 {{- $name := include "lograft.name" . -}}
 {{- $hook := "pre-upgrade,pre-rollback" -}}
 {{- $annotations := dict "helm.sh/hook" $hook "helm.sh/hook-weight" "-1" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}

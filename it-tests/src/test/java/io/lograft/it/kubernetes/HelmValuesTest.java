@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the chart renders for the values that {@link KubernetesTest} does not install, and which values it refuses. */
 @Tag("packaging")
@@ -31,6 +32,8 @@ class HelmValuesTest {
             {storage: {size: 100GB}}                                   | size
             {settings: {log.dirs: /data}}                              | the chart sets log.dirs itself
             {settings: {log: {retention: 3d}}}                         | settings
+            {settings: {log.retention.ms: 9223372036854775807}}        | log.retention.ms, so put it in quotes
+            {image: {repository: "a/b:1", tag: "2"}}                   | has a tag or a digest already
             {ports: {http: 7400}}                                      | a number of its own
             {external: {enabled: true}}                                | needs external.bootstrapHost
             {external: {enabled: true, bootstrapHost: a, brokerHost: b}} | must contain {id}
@@ -45,6 +48,64 @@ class HelmValuesTest {
         Shell.Result result = render(values);
         assertThat(result.status()).isNotZero();
         assertThat(result.err()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "podLabels:",
+                "security: {users: }",
+                "security:",
+                "external:",
+                "monitoring:",
+                "ports:",
+                "image:",
+                "affinity:"
+            })
+    void aKeyWithNothingBelowItHasItsDefault(String values) throws Exception {
+        assertThat(render(values).orFail()).isEqualTo(render("{}").orFail());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"registry.test:5000/lograft:1.0", "registry.test/lograft@sha256:0a1b"})
+    void theRepositoryMayHaveATagOrADigest(String image) throws Exception {
+        assertThat(render("image: {repository: '" + image + "'}").orFail()).contains("image: \"" + image + "\"\n");
+    }
+
+    @Test
+    void valuesAsWindowsSavesThemAreRead() throws Exception {
+        assertThat(render("\uFEFFbrokers: 4\r\nvoters: 3\r\n").orFail()).contains("replicas: 4\n");
+    }
+
+    @Test
+    void theBrokersPreferDifferentNodesBesideTheUsersOwnAffinity() throws Exception {
+        assertThat(render(
+                                "affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 7}]}}")
+                        .orFail())
+                .containsPattern(
+                        "affinity: .*\"weight\":7.*\"topologyKey\":\"kubernetes.io/hostname\"},\"weight\":100");
+    }
+
+    @Test
+    void aPodIsReadyOnlyAfterThePause() throws Exception {
+        assertThat(render("{}").orFail()).contains("successThreshold: 16\n");
+        assertThat(render("minReadySeconds: 0").orFail()).contains("successThreshold: 1\n");
+    }
+
+    @Test
+    void theJobsPodsGetAnnotationsAndLabels() throws Exception {
+        assertThat(render(
+                                "{podAnnotations: {mesh: 'on', team: a}, jobAnnotations: {mesh: 'off'}, jobLabels: {inject: 'false'}}")
+                        .orFail())
+                .contains("annotations: {\"mesh\":\"off\",\"team\":\"a\"}", "\"inject\":\"false\"", "mesh: \"on\"");
+    }
+
+    @Test
+    void openShiftMayChooseTheUser() throws Exception {
+        assertThat(render("podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}")
+                        .orFail())
+                .contains("\"runAsNonRoot\":true")
+                .doesNotContain("10001");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,8 @@ final class PodProcess {
     private Manifest pod;
     private Process process;
     private int started;
+    private int successCount;
+    private long probeAtNanos = System.nanoTime();
     private boolean isReady;
     private boolean hasEnded;
     private boolean isStopping;
@@ -56,11 +59,23 @@ final class PodProcess {
                 start(containers().get(started++));
             } else if (!process.isAlive()) {
                 end();
-            } else if (isAtLast && !isReady && succeeds("startupProbe") && succeeds("readinessProbe")) {
+            } else if (isAtLast && !isReady && succeeds("startupProbe") && hasSucceededOftenEnough()) {
                 isReady = true;
                 report("Running");
             }
         }
+    }
+
+    private boolean hasSucceededOftenEnough() {
+        Manifest probe = containers().getLast().at("readinessProbe");
+        if (!probe.has("successThreshold")) {
+            return true;
+        }
+        if (System.nanoTime() - probeAtNanos >= 0) {
+            probeAtNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(probe.text("periodSeconds")));
+            successCount = succeeds("readinessProbe") ? successCount + 1 : 0;
+        }
+        return successCount >= Integer.parseInt(probe.text("successThreshold"));
     }
 
     private List<Manifest> containers() {
