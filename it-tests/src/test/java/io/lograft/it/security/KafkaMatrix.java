@@ -241,6 +241,7 @@ abstract class KafkaMatrix {
                 "*", group,
                 "topic_id", new Uuid(topic.high(), topic.low()).toString(),
                 "max_records", "1",
+                "max_bytes", "1000000",
                 "max_wait_ms", "200",
                 "acknowledgement_batches", "none",
                 "forgotten_topics_data", "none"));
