@@ -243,6 +243,7 @@ public final class GroupShard {
                 shownOffsets(fetch.groupId()),
                 pending.partitions(fetch.groupId()).stream()
                         .filter(partition -> HeldRequests.concerns(fetch, partition))
+                        .filter(partition -> topics.restorableEnd(partition).isEmpty())
                         .collect(Collectors.toSet()));
     }
 
@@ -380,8 +381,10 @@ public final class GroupShard {
         }
         turn.append(offsets.removalOfDeleted(now));
         turn.append(offsets.loweringOfDeleted(now));
+        // The transaction may commit its output, and a restored topic must not be read again from an older offset.
         turn.append(pending.all()
-                .filter(entry -> !now.exists(entry.partition().topic()))
+                .filter(entry -> !now.exists(entry.partition().topic())
+                        && now.restorableEnd(entry.partition()).isEmpty())
                 .map(PendingOffsets.Entry::removal)
                 .toList());
         releaseHeld(turn);

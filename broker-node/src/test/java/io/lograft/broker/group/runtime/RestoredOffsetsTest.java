@@ -237,6 +237,20 @@ final class RestoredOffsetsTest {
     }
 
     @Test
+    void anOffsetWhoseTransactionCommitsWhileItsTopicIsDeletedComesBack() {
+        ask(commit(5));
+        ask(new GroupRequest.CommitInTransaction(commit(50), TRANSACTION));
+        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        decide(effects -> shard.topicsChanged(topics(), NOW, effects));
+
+        ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true));
+        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
+        decide(effects -> shard.topicsChanged(topics(), NOW, effects));
+
+        assertThat(offset()).isEqualTo(20);
+    }
+
+    @Test
     void theTopicsThatAGroupWritesToLastAsLongAsItsOffsets() throws IOException {
         ask(new GroupRequest.CommitInTransaction(commit(5), TRANSACTION));
         ask(new GroupRequest.EndTransaction("billing", TRANSACTION, true, Set.of(RESULTS)));
