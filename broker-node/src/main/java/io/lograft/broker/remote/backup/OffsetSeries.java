@@ -5,9 +5,13 @@ import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The backups of one coordinator's partition during one leader epoch. It begins with the checkpoints that the former
@@ -53,13 +57,25 @@ final class OffsetSeries {
             return;
         }
         List<SavedOffset> offsets = shard.offsets().stream().sorted(ORDER).toList();
-        OffsetsBackup next = new OffsetsBackup(
-                offsets,
-                checkpoints.image().metadataVersion() < MetadataVersion.STORED_PROCEDURES
-                        ? Optional.empty()
-                        : Optional.of(checkpoints.next(last, offsets, shard.outputs())));
+        ClusterImage image = checkpoints.image();
+        OffsetsBackup next = image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                ? new OffsetsBackup(offsets, Optional.empty())
+                : new OffsetsBackup(
+                        offsets,
+                        Optional.of(checkpoints.next(last, offsets, shard.outputs())),
+                        // An election alone calls for no new backup.
+                        last.filter(former -> former.offsets().equals(offsets))
+                                .map(OffsetsBackup::leaderEpochs)
+                                .orElseGet(() -> leaderEpochs(image, offsets)));
         last = Optional.of(next);
         series.offer(offsets.isEmpty() ? List.of() : List.of(next), shard.leaderEpoch(), timeMs -> next.encode());
+    }
+
+    private static SortedMap<PartitionId, Integer> leaderEpochs(ClusterImage image, List<SavedOffset> offsets) {
+        SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
+        offsets.forEach(offset -> image.partition(offset.partition())
+                .ifPresent(partition -> epochs.put(offset.partition(), partition.leaderEpoch())));
+        return epochs;
     }
 
     private void load(Runnable then) {

@@ -1,21 +1,36 @@
 package io.lograft.broker.remote.format;
 
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.PartitionId;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a backup has of one partition of {@code __consumer_offsets} or {@code __share_group_state}.
  *
  * @param stages empty before metadata version 6, when it was not known what the groups write to
+ * @param leaderEpochs of the offsets' partitions at that time. They are stored only together with the stages
  */
-public record OffsetsBackup(List<SavedOffset> offsets, Optional<List<SavedStage>> stages) {
-    /** Readers of version 0.3.0 stop after the offsets, and so ignore the stages. */
+public record OffsetsBackup(
+        List<SavedOffset> offsets, Optional<List<SavedStage>> stages, SortedMap<PartitionId, Integer> leaderEpochs) {
+    public OffsetsBackup(List<SavedOffset> offsets, Optional<List<SavedStage>> stages) {
+        this(offsets, stages, new TreeMap<>());
+    }
+
+    /** Readers of version 0.3.0 stop after the offsets, and so ignore the rest. */
     public byte[] encode() {
-        return Envelope.OFFSETS.seal(out -> {
-            Envelope.writeList(out, offsets, SavedOffset::write);
+        return Envelope.OFFSETS.seal(whole -> {
+            Envelope.writeList(whole, offsets, SavedOffset::write);
             if (stages.isPresent()) {
-                Envelope.writeList(out, stages.get(), SavedStage::write);
+                Envelope.writeList(whole, stages.get(), SavedStage::write);
+                Envelope.writeList(whole, leaderEpochs.entrySet(), (epoch, out) -> {
+                    Envelope.writePartition(out, epoch.getKey());
+                    out.writeInt(epoch.getValue());
+                });
             }
         });
     }
@@ -27,6 +42,15 @@ public record OffsetsBackup(List<SavedOffset> offsets, Optional<List<SavedStage>
                 bytes,
                 in -> new OffsetsBackup(
                         Envelope.readList(in, SavedOffset::read),
-                        in.available() == 0 ? Optional.empty() : Optional.of(Envelope.readList(in, SavedStage::read))));
+                        in.available() == 0 ? Optional.empty() : Optional.of(Envelope.readList(in, SavedStage::read)),
+                        readEpochs(in)));
+    }
+
+    private static SortedMap<PartitionId, Integer> readEpochs(DataInputStream in) throws IOException {
+        SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
+        for (int count = in.available() == 0 ? 0 : in.readInt(); count > 0; count--) {
+            epochs.put(Envelope.readPartition(in), in.readInt());
+        }
+        return epochs;
     }
 }

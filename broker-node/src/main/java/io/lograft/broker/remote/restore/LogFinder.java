@@ -91,30 +91,56 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
                         .orElseGet(() -> withoutManifest(id, objects, manifests.unreadable())));
     }
 
-    /** The newest manifest may be lost while the one before it is not swept yet, or may never have been written. */
+    /**
+     * The newest manifest may be lost while an older one is not swept yet, or may never have been written. The later
+     * objects may begin below that one's end, if it was never committed.
+     */
     private CompletableFuture<Found> withLaterObjects(StoredLog log, List<Listed> objects) {
         RemoteExtent extent = log.pointer().extent();
         List<Listed> later = objects.stream()
-                .filter(object -> nameOf(object).number() >= extent.endOffset())
-                .filter(object -> nameOf(object).leaderEpoch() >= log.leaderEpoch())
+                .filter(object -> nameOf(object).leaderEpoch() > log.leaderEpoch()
+                        || (nameOf(object).leaderEpoch() == log.leaderEpoch()
+                                && nameOf(object).number() >= extent.endOffset()))
                 .toList();
+        Found found = new Found(log.id(), Optional.of(log));
         return open(later).thenCompose(opened -> {
-            List<RemoteObject> chain = ObjectChain.last(opened, false)
-                    .map(last -> ObjectChain.upTo(last, opened, extent.endOffset()))
-                    .orElse(List.of());
-            Found found = new Found(log.id(), Optional.of(log));
-            if (chain.isEmpty()) {
+            Optional<RemoteObject> last =
+                    ObjectChain.last(opened, false).filter(object -> object.nextOffset() > extent.endOffset());
+            if (last.isEmpty()) {
                 return completedFuture(found);
-            }
-            if (chain.getFirst().baseOffset() != extent.endOffset()) {
-                return completedFuture(found.leaving(log.name() + " ends at offset " + extent.endOffset()
-                        + ", because the object that follows is lost; the later objects are not used"));
             }
             return bucket.downloads()
                     .manifest(log.pointer().manifestKey())
-                    .thenCompose(manifest -> rebuilt(manifest, chain, log.missing()))
-                    .thenApply(longer -> new Found(log.id(), Optional.of(longer)));
+                    .thenCompose(manifest -> extended(manifest, last.get(), opened, log.missing()))
+                    .thenApply(longer -> longer.isPresent()
+                            ? new Found(log.id(), longer)
+                            : found.leaving(log.name() + " ends at offset " + extent.endOffset()
+                                    + ", because the object that follows is lost; the later objects are not used"));
         });
+    }
+
+    /** Empty if an object is lost between the manifest's and the last one. */
+    private CompletableFuture<Optional<StoredLog>> extended(
+            Manifest manifest, RemoteObject last, List<RemoteObject> later, List<String> missing) {
+        RemoteExtent extent = manifest.extent();
+        List<RemoteObject> appended = ObjectChain.upTo(last, later, extent.endOffset());
+        if (appended.getFirst().baseOffset() == extent.endOffset()) {
+            return rebuilt(manifest, appended, missing).thenApply(Optional::of);
+        }
+        return Downloads.unlessLost(bucket.downloads().objects(manifest.entries()))
+                .thenCompose(named -> named.flatMap(
+                                former -> ObjectChain.continuing(former, last, later, extent.startOffset()))
+                        .map(chain -> rebuilt(withoutObjects(manifest), chain, missingIn(chain, missing))
+                                .thenApply(Optional::of))
+                        .orElseGet(() -> completedFuture(Optional.empty())));
+    }
+
+    private static List<String> missingIn(List<RemoteObject> chain, List<String> missing) {
+        return chain.stream().map(RemoteObject::key).filter(missing::contains).toList();
+    }
+
+    private static Manifest withoutObjects(Manifest manifest) {
+        return new Manifest(manifest.id(), manifest.generation(), manifest.topic(), manifest.extent(), 0, List.of());
     }
 
     /** An object of a backup may have missed a tombstone, or be part of a new upload of the whole log. So none is added. */

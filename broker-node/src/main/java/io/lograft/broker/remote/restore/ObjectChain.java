@@ -7,8 +7,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Chooses a partition's objects without a manifest. An object holds only committed records, and an upload begins only
@@ -44,5 +46,24 @@ final class ObjectChain {
             chain.addFirst(next);
         }
         return List.copyOf(chain);
+    }
+
+    /**
+     * The later objects that lead up to the last one, behind those of a manifest that they leave in place. Empty if the
+     * two do not meet.
+     */
+    static Optional<List<RemoteObject>> continuing(
+            List<RemoteObject> named, RemoteObject last, List<RemoteObject> later, long startOffset) {
+        Set<String> keys = named.stream().map(RemoteObject::key).collect(Collectors.toSet());
+        List<RemoteObject> tail = upTo(
+                last,
+                later.stream().filter(object -> !keys.contains(object.key())).toList(),
+                startOffset);
+        long seam = tail.getFirst().baseOffset();
+        List<RemoteObject> head =
+                named.stream().filter(object -> object.nextOffset() <= seam).toList();
+        return (head.isEmpty() ? seam <= startOffset : head.getLast().nextOffset() == seam)
+                ? Optional.of(Stream.concat(head.stream(), tail.stream()).toList())
+                : Optional.empty();
     }
 }

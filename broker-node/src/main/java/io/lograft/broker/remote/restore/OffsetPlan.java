@@ -67,8 +67,14 @@ final class OffsetPlan {
     private SortedMap<String, List<SavedOffset>> restorable(SavedProgress progress) {
         return SavedOffset.byGroup(progress.offsets().stream()
                 .filter(offset -> extents.containsKey(offset.partition()))
-                .map(offset -> offset.upTo(endOf(offset.partition())))
+                .map(offset -> offset.upTo(readableEnd(progress, offset)))
                 .toList());
+    }
+
+    /** Records of later epochs cannot have been read. They are below an offset only if the topic was restored since. */
+    private long readableEnd(SavedProgress progress, SavedOffset offset) {
+        return extents.get(offset.partition())
+                .endOfEpoch(progress.leaderEpochs().getOrDefault(offset, Integer.MAX_VALUE));
     }
 
     private long endOf(PartitionId partition) {

@@ -5,7 +5,9 @@ import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -13,10 +15,16 @@ import java.util.stream.Collectors;
 /**
  * The newest backups of the offsets of all groups, or of all queues.
  *
+ * @param leaderEpochs of each offset's partition when it was saved, where that is known
  * @param timeMs when the newest was written; 0 if there is none
  * @param notes sentences about backups that could not be read
  */
-record SavedProgress(List<SavedOffset> offsets, List<SavedStage> stages, long timeMs, List<String> notes) {
+record SavedProgress(
+        List<SavedOffset> offsets,
+        List<SavedStage> stages,
+        Map<SavedOffset, Integer> leaderEpochs,
+        long timeMs,
+        List<String> notes) {
     static CompletableFuture<SavedProgress> read(BucketReader bucket, String clusterId, BackupKeys kind) {
         return bucket.store().listAll(kind.prefix(clusterId)).thenCompose(keys -> {
             var shards = BackupKeys.versions(keys).stream()
@@ -32,11 +40,17 @@ record SavedProgress(List<SavedOffset> offsets, List<SavedStage> stages, long ti
     private static SavedProgress joined(List<NewestBackup<OffsetsBackup>> shards) {
         List<OffsetsBackup> backups =
                 shards.stream().flatMap(shard -> shard.content().stream()).toList();
+        Map<SavedOffset, Integer> leaderEpochs = new HashMap<>();
+        backups.forEach(backup -> backup.offsets().stream()
+                .filter(offset -> backup.leaderEpochs().containsKey(offset.partition()))
+                .forEach(
+                        offset -> leaderEpochs.put(offset, backup.leaderEpochs().get(offset.partition()))));
         return new SavedProgress(
                 backups.stream().flatMap(backup -> backup.offsets().stream()).toList(),
                 backups.stream()
                         .flatMap(backup -> backup.stages().orElse(List.of()).stream())
                         .toList(),
+                leaderEpochs,
                 shards.stream().mapToLong(NewestBackup::timeMs).max().orElse(0),
                 shards.stream().flatMap(shard -> shard.notes().stream()).toList());
     }

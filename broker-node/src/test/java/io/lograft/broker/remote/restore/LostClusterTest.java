@@ -11,6 +11,7 @@ import io.lograft.access.BlockedUser;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
@@ -327,6 +328,42 @@ final class LostClusterTest {
         run(from(URL));
 
         assertThat(second.readFrom(30)).isEqualTo(range(30, 190));
+    }
+
+    @Test
+    void aSuccessorsUploadsComeBackIfTheOnlyManifestIsOneThatWasNeverCommitted() {
+        original.dropsCommand = command -> true;
+        upload(original, 5);
+        second.store.objects.putAll(original.store.objects);
+        original.write(3);
+        original.reelect();
+        original.dropsCommand = command -> false;
+        upload(original, 12);
+        keys(original, "cluster/", ".log")
+                .forEach(key -> second.store.objects.put(key, original.store.objects.get(key)));
+
+        run(from(URL));
+
+        assertThat(second.readFrom(30)).isEqualTo(range(30, 170));
+    }
+
+    @Test
+    void anOffsetDoesNotPassRecordsThatWereWrittenAfterItsBackup() {
+        upload(original, 20);
+        keys(original, "cluster/" + ORDERS.topic(), "")
+                .forEach(key -> second.store.objects.put(key, original.store.objects.get(key)));
+        keys(second, BackupKeys.GROUPS.prefix("cluster"), "")
+                .forEach(key -> second.store.objects.put(
+                        key,
+                        new OffsetsBackup(
+                                        List.of(new SavedOffset("ahead", ORDERS, 900, "")),
+                                        Optional.of(List.of()),
+                                        new TreeMap<>(Map.of(ORDERS, 0)))
+                                .encode()));
+
+        run(from(URL));
+
+        assertThat(offsets).containsEntry("ahead", 150L);
     }
 
     @Test
