@@ -455,7 +455,11 @@ public final class SimCluster {
         namedProducers.forEach(SimNamedProducer::stop);
         groups.ifPresent(some -> some.clients().heal());
         transactions.ifPresent(SimTransactions::stop);
-        queues.ifPresent(SimQueues::heal);
+        if (queues.isPresent() || tenant.isPresent()) {
+            // Due times were set by clocks that may have run ahead, so all clocks catch up with the fastest.
+            long latestMs = latestWallMs();
+            machines.forEach(machine -> machine.jumpClock(latestMs - machine.ownWallMs()));
+        }
         tiering.ifPresent(SimTiering::heal);
         operator.ifPresent(SimOperator::end);
         for (SimMachine machine : machines) {

@@ -177,12 +177,6 @@ final class SimQueues {
 
     // ---- the end
 
-    /** Due times were set by clocks that may have run ahead, so all clocks catch up with the fastest. */
-    void heal() {
-        long latestMs = cluster.latestWallMs();
-        cluster.machines().forEach(machine -> machine.jumpClock(latestMs - machine.ownWallMs()));
-    }
-
     /** The stuck key works again, and the operator ends its pause. */
     void fixKey() {
         hasStuckKey = false;

@@ -54,7 +54,7 @@ final class ClusterLoss {
         }
     }
 
-    /** Those of one partition: the newest, or all. */
+    /** Those of one partition: all, or only the newest of a tier. A backup would then be restored to an older end, with a note. */
     private void loseManifests() {
         List<PartitionId> partitions = lost.sim().partitions().stream()
                 .filter(partition -> lost.image().remote().log(partition).hasManifest())
@@ -63,7 +63,7 @@ final class ClusterLoss {
             return;
         }
         PartitionId partition = partitions.get(world.between(0, partitions.size() - 1));
-        List<String> manifests = world.chance(0.3)
+        List<String> manifests = world.chance(0.3) && !run.ledger().isCompacted(partition)
                 ? List.of(lost.image().remote().log(partition).manifestKey())
                 : run.keys(RemoteKeys.ofPartition(lost.clusterId(), partition)).stream()
                         .filter(key -> key.endsWith(RemoteKeys.MANIFEST))
