@@ -18,6 +18,8 @@ import io.lograft.proto.v1.FetchOneResponse;
 import io.lograft.proto.v1.LastSequencesRequest;
 import io.lograft.proto.v1.LastSequencesResponse;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishBatchResponse;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishOneResponse;
 import io.lograft.proto.v1.PublishRequest;
@@ -54,6 +56,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private static final int PUBLISH_CALLS_MAX = 1_000;
     private static final int PUBLISH_STREAMS_MAX = 256;
     private static final PublishSession.Limits PUBLISH_STREAM = new PublishSession.Limits(1_000, 1 << 20);
+    private static final PublishSession.Limits BATCH_STREAM = new PublishSession.Limits(5_000, 2 << 20);
     private static final int SUBSCRIBE_STREAMS_MAX = 256;
     private static final int FETCH_CALLS_MAX = 64;
     private static final int RECORDS_DEFAULT = 100;
@@ -72,7 +75,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private final CallPlaces subscribeStreams;
     private final Set<SubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
     private final Set<WorkSession> workSessions = ConcurrentHashMap.newKeySet();
-    private final Set<PublishSession> publishSessions = ConcurrentHashMap.newKeySet();
+    private final Set<PublishSession<?, ?>> publishSessions = ConcurrentHashMap.newKeySet();
 
     /**
      * Serves by a client that connects to this broker when it is first needed.
@@ -213,14 +216,21 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     @Override
     public StreamObserver<PublishRequest> publish(StreamObserver<PublishResponse> responses) {
+        return publish(PublishForm.SINGLE, PUBLISH_STREAM, responses);
+    }
+
+    @Override
+    public StreamObserver<PublishBatchRequest> publishBatch(StreamObserver<PublishBatchResponse> responses) {
+        return publish(PublishForm.BATCH, BATCH_STREAM, responses);
+    }
+
+    private <Q, R> StreamObserver<Q> publish(
+            PublishForm<Q, R> form, PublishSession.Limits limits, StreamObserver<R> responses) {
         Optional<Identity> user = signedInUser();
         Tenant tenant = tenant();
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
-        PublishSession session = new PublishSession(
-                (ServerCallStreamObserver<PublishResponse>) responses,
-                name -> gateway.writer(name, user),
-                PUBLISH_STREAM,
-                queued);
+        PublishSession<Q, R> session = new PublishSession<>(
+                form, (ServerCallStreamObserver<R>) responses, name -> gateway.writer(name, user), limits, queued);
         Runnable released = () -> {
             publishSessions.remove(session);
             queued.close();
@@ -238,10 +248,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
         SubscribeSession session =
                 new SubscribeSession((ServerCallStreamObserver<SubscribeResponse>) responses, queued);
-        Optional<Identity> user = judgedUser();
+        MemberClient client = MemberClient.ofThisCall();
         Runnable serving = () -> {
             try (ReadBudget.Reading memory = reading.open(tenant)) {
-                new SubscribeRun(session, start -> gateway.reader(start, user, memory)).run();
+                new SubscribeRun(session, start -> gateway.reader(start, client, memory)).run();
             }
         };
         Runnable released = () -> {
@@ -263,10 +273,10 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         Tenant tenant = tenant();
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
         WorkSession session = new WorkSession((ServerCallStreamObserver<WorkResponse>) responses, queued);
-        Optional<Identity> user = judgedUser();
+        MemberClient client = MemberClient.ofThisCall();
         Runnable serving = () -> {
             try (ReadBudget.Reading memory = reading.open(tenant)) {
-                session.run(queues, user, memory);
+                session.run(queues, client, memory);
             }
         };
         Runnable released = () -> {

@@ -9,7 +9,6 @@ import io.lograft.proto.v1.Header;
 import io.lograft.proto.v1.LogRecord;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
-import io.lograft.proto.v1.PublishRequest;
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -20,12 +19,6 @@ final class PlainRecords {
 
     /** The record to be written; the request has been checked. */
     static ProducerRecord toSdk(PublishOneRequest request) {
-        ProducerRecord record = toSdk(request.getTopic(), request.getRecord());
-        return request.hasPartition() ? record.withPartition(request.getPartition()) : record;
-    }
-
-    /** The record of a stream to be written; the request has been checked. */
-    static ProducerRecord toSdk(PublishRequest request) {
         ProducerRecord record = toSdk(request.getTopic(), request.getRecord());
         return request.hasPartition() ? record.withPartition(request.getPartition()) : record;
     }

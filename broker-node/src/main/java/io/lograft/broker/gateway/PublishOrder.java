@@ -1,15 +1,17 @@
 package io.lograft.broker.gateway;
 
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.record.NamedProducerId;
 import java.util.Map;
 
 /**
- * Checks the order of the requests of one Publish stream: the name comes first and stays, and sequences rise. Pure;
- * owned by the thread that reads the stream.
+ * Checks the requests of one Publish stream: the name comes first and stays, sequences rise, and no batch is too long.
+ * Pure; owned by the thread that reads the stream.
  */
 final class PublishOrder {
+    static final int BATCH_RECORDS_MAX = 1_000;
+
     private boolean hasBegun;
     private String producerName = "";
     private long lastSequence;
@@ -23,7 +25,11 @@ final class PublishOrder {
     }
 
     /** Records the next request; answers why it must not come here, null if it may. */
-    Breach next(PublishRequest request) {
+    Breach next(PublishBatchRequest request) {
+        int count = request.getRecordsCount();
+        if (count > BATCH_RECORDS_MAX) {
+            return invalid("a batch has " + count + " records, at most " + BATCH_RECORDS_MAX + " are allowed");
+        }
         if (!hasBegun) {
             hasBegun = true;
             producerName = request.getProducerName();
@@ -36,13 +42,20 @@ final class PublishOrder {
             return invalid("producer_name '" + request.getProducerName() + "' on a stream that began with '"
                     + producerName + "'");
         }
-        return producerName.isEmpty() ? checkUnnamed(request) : checkSequence(request.getSequence());
+        if (count == 0) {
+            return null;
+        }
+        long first = request.getFirstSequence();
+        return producerName.isEmpty() ? checkUnnamed(first) : checkSequences(first, count);
     }
 
-    private static Breach checkUnnamed(PublishRequest request) {
-        return request.getSequence() == 0
-                ? null
-                : invalid("sequence " + request.getSequence() + " on a stream without a producer_name");
+    private static Breach checkUnnamed(long sequence) {
+        return sequence == 0 ? null : invalid("sequence " + sequence + " on a stream without a producer_name");
+    }
+
+    private Breach checkSequences(long first, int count) {
+        Breach breach = checkSequence(first);
+        return breach != null || count == 1 ? breach : checkSequence(first + count - 1);
     }
 
     private Breach checkSequence(long sequence) {

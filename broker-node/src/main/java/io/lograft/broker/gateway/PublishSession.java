@@ -4,36 +4,48 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.PublishRequest;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.function.Function;
 
 /**
- * One Publish stream. Requests come on a network thread and are queued; a thread of the stream's own, which may wait,
+ * One Publish or PublishBatch stream. Requests come on a network thread and are queued; a thread of the stream's own, which may wait,
  * hands them to the writer; answers come on any thread and are sent in the order of the requests. No more is read while
  * too many bytes wait to be written or too many records wait for their answer, which includes answers that the client
  * does not read.
  */
-final class PublishSession extends GatewaySession<PublishRequest, PublishResponse> {
-    /** How much of a stream may be under way; a request that is read at the bound may pass that of the bytes. */
+final class PublishSession<Q, R> extends GatewaySession<Q, R> {
+    /** About what the objects of a record and of its result take. A batch of empty records is small only on the wire. */
+    static final int RECORD_OVERHEAD_BYTES = 200;
+
+    /** How much of a stream may be under way; a request that is read at a bound may pass it. */
     record Limits(int recordsMax, long sizeBytesMax) {}
 
-    /** A request that was read; its record is released once it is written, its answer once it is sent. */
+    /** A request that was read; its records are released once they are written, its results once they are sent. */
     private static final class Entry {
         private final long correlationId;
-        private PublishRequest request;
+        private PublishBatchRequest request;
         private long sizeBytes;
-        private PublishResponse response;
+        private PublishResponse.Builder[] results = new PublishResponse.Builder[0];
+        private int missingCount;
         private StatusRuntimeException end;
 
         Entry(long correlationId) {
             this.correlationId = correlationId;
         }
+
+        /** An empty batch counts too, as its response may be left unread. */
+        int weight() {
+            return Math.max(1, results.length);
+        }
     }
 
+    private final PublishForm<Q, R> form;
     private final Function<String, RecordWriter> writers;
     private final Limits limits;
     private final PublishOrder order = new PublishOrder();
@@ -49,46 +61,53 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
     @GuardedBy("this")
     private long sizeBytes;
 
+    @GuardedBy("this")
+    private int unansweredRecords;
+
     /**
      * Begins to read.
      *
      * @param writers makes the stream's writer from the producer's name, which may be empty
      */
     PublishSession(
-            ServerCallStreamObserver<PublishResponse> observer,
+            PublishForm<Q, R> form,
+            ServerCallStreamObserver<R> observer,
             Function<String, RecordWriter> writers,
             Limits limits,
             QueuedBytes memory) {
         super(observer, memory);
+        this.form = form;
         this.writers = writers;
         this.limits = limits;
         begin();
     }
 
     @Override
-    public synchronized void onNext(PublishRequest request) {
+    public synchronized void onNext(Q message) {
         if (hasEnded || isClosed) {
             return;
         }
+        PublishBatchRequest request = form.batch().apply(message);
+        int count = request.getRecordsCount();
         Entry entry = new Entry(request.getCorrelationId());
-        unanswered.add(entry);
         PublishOrder.Breach breach = order.next(request);
-        String fault = breach == null ? RecordChecks.fault(request) : null;
         if (breach != null) {
             entry.end = GrpcErrors.exception(breach.code(), breach.message(), breach.details());
             hasEnded = true;
-        } else if (fault != null) {
-            entry.response = failure(entry, ErrorCode.INVALID_REQUEST, fault);
-        } else if (!memory.tryCover(sizeBytes + request.getSerializedSize())) {
-            // Refusing only this record would let the next one overtake it.
+        } else if (!memory.tryCover(heldBytes() + request.getSerializedSize() + count * (long) RECORD_OVERHEAD_BYTES)) {
+            // Refusing only this request would let the next one overtake it.
             entry.end = memory.refusal();
             hasEnded = true;
-        } else {
+        } else if (count > 0) {
             entry.request = request;
+            entry.results = new PublishResponse.Builder[count];
+            entry.missingCount = count;
             entry.sizeBytes = request.getSerializedSize();
             sizeBytes += entry.sizeBytes;
             unwritten.add(entry);
         }
+        unanswered.add(entry);
+        unansweredRecords += entry.weight();
         isReadingPaused = true;
         wake();
     }
@@ -119,18 +138,23 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
 
     private void writeAll() throws InterruptedException {
         for (Entry entry = next(); entry != null; entry = next()) {
-            if (writer == null) {
-                writer = writers.apply(producerName());
+            PublishBatchRequest request = entry.request;
+            entry.request = null;
+            for (int index = 0; index < request.getRecordsCount() && isOpen(); index++) {
+                write(entry, index, request.getRecords(index), request.getFirstSequence() + index);
             }
-            write(entry);
         }
+    }
+
+    private synchronized boolean isOpen() {
+        return !isClosed;
     }
 
     private synchronized String producerName() {
         return order.producerName();
     }
 
-    /** The next record to be written; null once nothing is left to do. */
+    /** The next request to be written; null once nothing is left to do. */
     private synchronized Entry next() throws InterruptedException {
         while (unwritten.isEmpty()) {
             if (isClosed || (hasEnded && unanswered.isEmpty())) {
@@ -141,42 +165,50 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
         return unwritten.poll();
     }
 
-    private void write(Entry entry) throws InterruptedException {
-        PublishRequest request = entry.request;
-        entry.request = null;
-        writer.write(PlainRecords.toSdk(request), request.getSequence(), new RecordWriter.Answer() {
+    private void write(Entry entry, int index, PublishOneRequest record, long sequence) throws InterruptedException {
+        String fault = RecordChecks.fault(record);
+        if (fault != null) {
+            answered(entry, index, failure(ErrorCode.INVALID_REQUEST, fault));
+            return;
+        }
+        if (writer == null) {
+            writer = writers.apply(producerName());
+        }
+        writer.write(PlainRecords.toSdk(record), sequence, new RecordWriter.Answer() {
             @Override
             public void written(RecordGateway.Written written) {
                 answered(
                         entry,
+                        index,
                         PublishResponse.newBuilder()
-                                .setCorrelationId(entry.correlationId)
                                 .setPartition(written.partition())
                                 .setOffset(written.offset())
                                 .setTimestampMs(written.timestampMs())
-                                .setDuplicate(written.isDuplicate())
-                                .build());
+                                .setDuplicate(written.isDuplicate()));
             }
 
             @Override
             public void failed(ErrorCode code, String message) {
-                answered(entry, failure(entry, code, message));
+                answered(entry, index, failure(code, message));
             }
         });
     }
 
-    private static PublishResponse failure(Entry entry, ErrorCode code, String message) {
-        return PublishResponse.newBuilder()
-                .setCorrelationId(entry.correlationId)
-                .setFailure(ErrorCodes.failure(code, message))
-                .build();
+    private static PublishResponse.Builder failure(ErrorCode code, String message) {
+        return PublishResponse.newBuilder().setFailure(ErrorCodes.failure(code, message));
     }
 
-    private synchronized void answered(Entry entry, PublishResponse response) {
-        entry.response = response;
-        sizeBytes -= entry.sizeBytes;
-        memory.tryCover(sizeBytes);
-        wake();
+    private synchronized void answered(Entry entry, int index, PublishResponse.Builder result) {
+        entry.results[index] = result;
+        if (--entry.missingCount == 0) {
+            sizeBytes -= entry.sizeBytes;
+            wake();
+        }
+    }
+
+    @GuardedBy("this")
+    private long heldBytes() {
+        return sizeBytes + unansweredRecords * (long) RECORD_OVERHEAD_BYTES;
     }
 
     /** Sends the answers that are next, as far as the client takes them, and reads on if there is room. */
@@ -188,14 +220,17 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
                 end(head.end);
                 return;
             }
-            if (head.response == null) {
+            if (head.missingCount > 0) {
                 break;
             }
-            observer.onNext(unanswered.poll().response);
+            unanswered.poll();
+            unansweredRecords -= head.weight();
+            observer.onNext(form.response().apply(head.correlationId, Arrays.asList(head.results)));
         }
         if (isClosed) {
             return;
         }
+        memory.tryCover(heldBytes());
         if (hasEnded && unanswered.isEmpty()) {
             complete();
         } else if (isReadingPaused && mayRead()) {
@@ -208,7 +243,7 @@ final class PublishSession extends GatewaySession<PublishRequest, PublishRespons
     @GuardedBy("this")
     private boolean mayRead() {
         return !hasEnded
-                && unanswered.size() < limits.recordsMax()
+                && unansweredRecords < limits.recordsMax()
                 && sizeBytes < limits.sizeBytesMax()
                 && (sizeBytes == 0 || !memory.isScarce());
     }

@@ -26,7 +26,7 @@ record QueueGateway(Function<Optional<Identity>, SharedUserClients.Lease> client
     private static final int WAIT_MS_DEFAULT = 2_000;
     private static final int WAIT_MS_MAX = 30_000;
 
-    /** There is no user where rights are not enforced. */
+    /** Without a user, it is the broker's own client. */
     SharedUserClients.Lease clientOf(Optional<Identity> user) {
         return clients.apply(user);
     }

@@ -2,7 +2,6 @@ package io.lograft.broker.gateway;
 
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;
-import io.lograft.proto.v1.PublishRequest;
 
 /** Validates a record before it is handed on. Pure. */
 final class RecordChecks {
@@ -12,12 +11,6 @@ final class RecordChecks {
 
     /** The fault of the request, null if it has none. */
     static String fault(PublishOneRequest request) {
-        String place = placeFault(request.getTopic(), request.hasPartition() ? request.getPartition() : 0);
-        return place != null ? place : request.hasRecord() ? fault(request.getRecord()) : "record is missing";
-    }
-
-    /** The fault of this record of a stream, null if it has none. */
-    static String fault(PublishRequest request) {
         String place = placeFault(request.getTopic(), request.hasPartition() ? request.getPartition() : 0);
         return place != null ? place : request.hasRecord() ? fault(request.getRecord()) : "record is missing";
     }

@@ -54,7 +54,7 @@ interface RecordGateway extends AutoCloseable {
     List<Long> lastSequences(String producerName, String topic, Optional<Identity> user);
 
     /** For the partitions of a stream, whose first message has been checked. */
-    RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory);
+    RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory);
 
     /** Reads committed records from an offset on. */
     Read read(TopicPartition partition, long offset, Limits limits, ReadBudget.Reading memory);

@@ -108,15 +108,12 @@ final class SdkGateway implements RecordGateway {
     }
 
     @Override
-    public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
+    public RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory) {
         checkOpen();
-        if (user.isEmpty() || start.getGroup().isEmpty()) {
-            return new SdkReader(connection.value().cluster(), start, rack, memory, () -> {});
-        }
-        // The gate cannot know which topics a group will assign.
-        SharedUserClients.Lease theirs = userClients.lease(user.get());
+        // The gate cannot know which topics a group will assign, so a member reads with its client's rights.
+        SharedUserClients.Lease theirs = clientOf(start.getGroup().isEmpty() ? Optional.empty() : client.user());
         try {
-            return new SdkReader(theirs.cluster(), start, rack, memory, theirs::close);
+            return new SdkReader(theirs, start, SdkReader.options(start, rack, client.clientId()), memory);
         } catch (RuntimeException refused) {
             theirs.close();
             throw refused;

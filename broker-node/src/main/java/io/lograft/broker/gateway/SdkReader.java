@@ -5,7 +5,6 @@ import com.google.re2j.PatternSyntaxException;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
-import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.OffsetAndMetadata;
 import io.lograft.client.OffsetReset;
@@ -55,15 +54,19 @@ final class SdkReader implements RecordReader {
     private String membership = "";
 
     /** Takes part in nothing yet; the start message has been checked. */
-    SdkReader(Lograft cluster, SubscribeRequest.Start start, String rack, ReadBudget.Reading memory, Runnable closed) {
+    SdkReader(
+            SharedUserClients.Lease client,
+            SubscribeRequest.Start start,
+            ConsumerOptions options,
+            ReadBudget.Reading memory) {
         this.memory = memory;
-        this.closed = closed;
+        this.closed = client::close;
         this.start = start;
-        this.consumer = cluster.consumerWithin(
-                memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options(start, rack));
+        this.consumer = client.cluster()
+                .consumerWithin(memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options);
     }
 
-    private static ConsumerOptions options(SubscribeRequest.Start start, String rack) {
+    static ConsumerOptions options(SubscribeRequest.Start start, String rack, String clientId) {
         int releaseMs = start.getReleaseTimeoutMs() == 0
                 ? SubscribeChecks.RELEASE_TIMEOUT_MS_DEFAULT
                 : start.getReleaseTimeoutMs();
@@ -79,7 +82,7 @@ final class SdkReader implements RecordReader {
                 .autoCommit(Duration.ZERO)
                 .sessionTimeout(Duration.ofMillis(start.getSessionTimeoutMs()))
                 .rebalanceTimeout(Duration.ofMillis(releaseMs + REBALANCE_MARGIN_MS))
-                .clientId("subscribe")
+                .clientId(clientId)
                 .rack(rack)
                 .isolation(WireIsolation.of(start.getIsolation()))
                 .build();

@@ -2,7 +2,6 @@ package io.lograft.broker.gateway;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.lograft.broker.access.Identity;
 import io.lograft.client.LograftException;
 import io.lograft.client.ReadMemory;
 import io.lograft.client.queue.Delivery;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * One Work stream. Its thread receives records within the client's credit, and sends all responses. Settlements are
@@ -153,13 +151,13 @@ final class WorkSession extends GatewaySession<WorkRequest, WorkResponse> {
 
     // ---- the stream's thread
 
-    void run(QueueGateway gateway, Optional<Identity> user, ReadMemory batches) {
+    void run(QueueGateway gateway, MemberClient member, ReadMemory batches) {
         serve("Work", () -> {
             WorkRequest.Start asked = awaitStart();
             if (asked != null) {
                 QueueOptions options =
-                        QueueOptions.defaults().withClientId("simple-api").withMemory(batches);
-                try (SharedUserClients.Lease client = gateway.clientOf(user);
+                        QueueOptions.defaults().withClientId(member.clientId()).withMemory(batches);
+                try (SharedUserClients.Lease client = gateway.clientOf(member.user());
                         QueueConsumer worker = client.cluster().queue(asked.getQueue(), options)) {
                     worker.subscribe(asked.getTopicsList());
                     deliver(asked.getRenewManually() ? worker : worker.renewLeases());

@@ -362,7 +362,7 @@ class LogServiceApiTest {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
+        public RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory) {
             return new FakeReader();
         }
 

@@ -53,7 +53,7 @@ public final class LogServiceFuzz {
     private static SdkGateway connected() {
         SdkGateway sdk = new SdkGateway(new OwnClients(() -> "127.0.0.1:1", Credentials.none(), ""));
         sdk.writer("", Optional.empty()).close();
-        sdk.reader(SubscribeRequest.Start.getDefaultInstance(), Optional.empty(), READING.open(Tenant.at("here")))
+        sdk.reader(SubscribeRequest.Start.getDefaultInstance(), MemberClient.UNKNOWN, READING.open(Tenant.at("here")))
                 .close();
         return sdk;
     }
@@ -89,8 +89,8 @@ public final class LogServiceFuzz {
         }
 
         @Override
-        public RecordReader reader(SubscribeRequest.Start start, Optional<Identity> user, ReadBudget.Reading memory) {
-            SDK.reader(start, user, memory).close();
+        public RecordReader reader(SubscribeRequest.Start start, MemberClient client, ReadBudget.Reading memory) {
+            SDK.reader(start, client, memory).close();
             if (!start.getTopicPattern().isEmpty()) {
                 SdkReader.checkPattern(start);
             }

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.client.LograftException;
-import io.lograft.client.ProducerRecord;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishRequest;
@@ -17,8 +16,6 @@ import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -28,8 +25,12 @@ final class PublishSessionTest {
 
     private final FakeCall<PublishResponse> call = new FakeCall<>();
     private final FakeWriter writer = new FakeWriter();
-    private final PublishSession session =
-            new PublishSession(call, this::writer, LIMITS, new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
+    private final PublishSession<PublishRequest, PublishResponse> session = new PublishSession<>(
+            PublishForm.SINGLE,
+            call,
+            this::writer,
+            LIMITS,
+            new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
     private final Thread thread = Thread.ofVirtual().start(session::run);
     private volatile RuntimeException refusal;
     private volatile String name;
@@ -53,12 +54,12 @@ final class PublishSessionTest {
         session.onNext(request(7).build());
         session.onNext(request(8).build());
         session.onCompleted();
-        Written first = writer.next();
-        Written second = writer.next();
+        FakeWriter.Write first = writer.next();
+        FakeWriter.Write second = writer.next();
 
-        second.answer.written(new RecordGateway.Written(1, 20, 5, false));
+        second.answer().written(new RecordGateway.Written(1, 20, 5, false));
         assertThat(call.sent).isEmpty();
-        first.answer.written(new RecordGateway.Written(0, 10, 4, true));
+        first.answer().written(new RecordGateway.Written(0, 10, 4, true));
 
         PublishResponse one = response();
         assertThat(one.getCorrelationId()).isEqualTo(7);
@@ -78,8 +79,8 @@ final class PublishSessionTest {
         session.onNext(request(1).clearTopic().build());
         session.onNext(request(2).build());
         session.onNext(request(3).build());
-        writer.next().answer.failed(ErrorCode.UNKNOWN_TOPIC, "no topic 't'");
-        writer.next().answer.written(new RecordGateway.Written(0, 5, 0, false));
+        writer.next().answer().failed(ErrorCode.UNKNOWN_TOPIC, "no topic 't'");
+        writer.next().answer().written(new RecordGateway.Written(0, 5, 0, false));
 
         assertFailure(response(), ErrorCode.INVALID_REQUEST, "topic is missing");
         assertFailure(response(), ErrorCode.UNKNOWN_TOPIC, "no topic 't'");
@@ -96,7 +97,7 @@ final class PublishSessionTest {
         session.onNext(request(4).build());
         assertThat(call.requested()).isEqualTo(4);
 
-        writer.next().answer.written(new RecordGateway.Written(0, 0, 0, false));
+        writer.next().answer().written(new RecordGateway.Written(0, 0, 0, false));
         assertThat(call.requested()).isEqualTo(5);
     }
 
@@ -107,7 +108,7 @@ final class PublishSessionTest {
         session.onNext(big.build());
         assertThat(call.requested()).isEqualTo(1);
 
-        writer.next().answer.written(new RecordGateway.Written(0, 0, 0, false));
+        writer.next().answer().written(new RecordGateway.Written(0, 0, 0, false));
         assertThat(call.requested()).isEqualTo(2);
     }
 
@@ -116,7 +117,7 @@ final class PublishSessionTest {
         call.ready(false);
         for (int i = 1; i <= LIMITS.recordsMax(); i++) {
             session.onNext(request(i).build());
-            writer.next().answer.written(new RecordGateway.Written(0, i, 0, false));
+            writer.next().answer().written(new RecordGateway.Written(0, i, 0, false));
         }
         assertThat(call.sent).isEmpty();
         assertThat(call.requested()).isEqualTo(LIMITS.recordsMax());
@@ -131,12 +132,12 @@ final class PublishSessionTest {
         session.onNext(request(1).setProducerName("a").setSequence(1).build());
         session.onNext(request(2).setSequence(2).build());
         session.onNext(request(3).setProducerName("b").setSequence(3).build());
-        Written first = writer.next();
-        assertThat(first.sequence).isEqualTo(1);
+        FakeWriter.Write first = writer.next();
+        assertThat(first.sequence()).isEqualTo(1);
         assertThat(name).isEqualTo("a");
         assertThat(call.done).isNotDone();
-        first.answer.written(new RecordGateway.Written(0, 1, 0, false));
-        writer.next().answer.written(new RecordGateway.Written(0, 2, 0, false));
+        first.answer().written(new RecordGateway.Written(0, 1, 0, false));
+        writer.next().answer().written(new RecordGateway.Written(0, 2, 0, false));
 
         assertThat(response().getOffset()).isEqualTo(1);
         assertThat(response().getOffset()).isEqualTo(2);
@@ -148,7 +149,7 @@ final class PublishSessionTest {
     void aSequenceThatDoesNotRiseEndsTheStream() throws InterruptedException {
         session.onNext(request(1).setProducerName("a").setSequence(9).build());
         session.onNext(request(2).setProducerName("a").setSequence(9).build());
-        writer.next().answer.written(new RecordGateway.Written(0, 1, 0, false));
+        writer.next().answer().written(new RecordGateway.Written(0, 1, 0, false));
 
         RemoteError end = assertEnd(ErrorCode.OUT_OF_ORDER_SEQUENCE, "sequence 9 after 9");
         assertThat(end.details()).containsEntry("last_sequence", "9");
@@ -167,10 +168,12 @@ final class PublishSessionTest {
 
     private static PublishOrder.Breach breach(String producerName, long sequence) {
         return new PublishOrder()
-                .next(request(1)
-                        .setProducerName(producerName)
-                        .setSequence(sequence)
-                        .build());
+                .next(PublishForm.SINGLE
+                        .batch()
+                        .apply(request(1)
+                                .setProducerName(producerName)
+                                .setSequence(sequence)
+                                .build()));
     }
 
     @Test
@@ -190,11 +193,11 @@ final class PublishSessionTest {
     @Test
     void aClientThatLeavesTakesItsWriterAlong() throws InterruptedException {
         session.onNext(request(1).build());
-        Written late = writer.next();
+        FakeWriter.Write late = writer.next();
         call.cancel();
         assertThat(writer.closed.await(10, TimeUnit.SECONDS)).isTrue();
 
-        late.answer.written(new RecordGateway.Written(0, 1, 0, false));
+        late.answer().written(new RecordGateway.Written(0, 1, 0, false));
         assertThat(call.sent).isEmpty();
     }
 
@@ -230,29 +233,5 @@ final class PublishSessionTest {
         assertThat(error.code()).isEqualTo(code);
         assertThat(error.message()).contains(part);
         return error;
-    }
-
-    private record Written(ProducerRecord record, long sequence, RecordWriter.Answer answer) {}
-
-    /** Leaves the answers to the test. */
-    private static final class FakeWriter implements RecordWriter {
-        private final LinkedBlockingQueue<Written> written = new LinkedBlockingQueue<>();
-        private final CountDownLatch closed = new CountDownLatch(1);
-
-        Written next() throws InterruptedException {
-            Written next = written.poll(10, TimeUnit.SECONDS);
-            assertThat(next).isNotNull();
-            return next;
-        }
-
-        @Override
-        public void write(ProducerRecord record, long sequence, Answer answer) {
-            written.add(new Written(record, sequence, answer));
-        }
-
-        @Override
-        public void close() {
-            closed.countDown();
-        }
     }
 }

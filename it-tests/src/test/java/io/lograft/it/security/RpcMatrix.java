@@ -50,6 +50,7 @@ abstract class RpcMatrix {
             AppendAtOffset | write matrix, alter matrix | topic_id: ID
             Fetch | read matrix | assign { topic_id: ID offset: -1 } credit_bytes: 100
             PublishOne Publish | write matrix | topic: "matrix"
+            PublishBatch | write matrix | records { topic: "matrix" }
             LastSequences | describe matrix | topic: "matrix"
             FetchOne | read matrix | topic: "matrix" max_records: 1 | a record
             Subscribe | read matrix, read group:g | start { topics: "matrix" group: "g" }

@@ -117,6 +117,9 @@ final class RpcRules {
                 .onTopic(WRITE, PublishRequest::getTopic)
                 .checks(StreamChecks::producerName)
                 .writesRecords();
+        users(LogServiceGrpc.getPublishBatchMethod())
+                .checks(StreamChecks::publishBatch)
+                .writesRecords();
         users(LogServiceGrpc.getLastSequencesMethod()).onTopic(DESCRIBE, LastSequencesRequest::getTopic);
         users(LogServiceGrpc.getFetchOneMethod()).checks(StreamChecks::fetchOne).readsRecords();
         users(LogServiceGrpc.getSubscribeMethod())

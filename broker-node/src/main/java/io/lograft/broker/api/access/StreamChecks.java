@@ -5,6 +5,7 @@ import static io.lograft.access.Operation.READ;
 import static io.lograft.access.Operation.WRITE;
 
 import com.google.protobuf.ByteString;
+import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.api.Failures;
@@ -18,6 +19,9 @@ import io.lograft.proto.v1.FetchResponse;
 import io.lograft.proto.v1.ProduceBatch;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishBatchResponse;
+import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.SubscribeRequest;
@@ -95,6 +99,16 @@ final class StreamChecks {
     }
 
     static void producerName(Judging<PublishResponse> call, PublishRequest request) {
+        if (!request.getProducerName().isEmpty()) {
+            call.writesAs(request.getProducerName());
+        }
+    }
+
+    static void publishBatch(Judging<PublishBatchResponse> call, PublishBatchRequest request) {
+        request.getRecordsList().stream()
+                .map(PublishOneRequest::getTopic)
+                .distinct()
+                .forEach(topic -> call.demand(Operation.WRITE, Resource.topic(topic)));
         if (!request.getProducerName().isEmpty()) {
             call.writesAs(request.getProducerName());
         }

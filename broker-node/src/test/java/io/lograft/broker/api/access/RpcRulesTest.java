@@ -14,6 +14,8 @@ import io.lograft.proto.v1.DiagnoseBrokerRequest;
 import io.lograft.proto.v1.DiagnosticsServiceGrpc;
 import io.lograft.proto.v1.ListClientsRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.TransactionServiceGrpc;
@@ -100,6 +102,24 @@ class RpcRulesTest {
 
         assertThatThrownBy(() -> askAs.accept("watcher")).hasMessageContaining("may not describe-configs");
         assertThatThrownBy(() -> askAs.accept("auditor")).hasMessageContaining("may not describe ");
+    }
+
+    @Test
+    void aBatchNeedsTheRightToEachOfItsTopicsAndToItsProducersName() {
+        TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+        access.put(AccessRule.allow("alice", Operation.WRITE, "orders"));
+        access.put(AccessRule.allow("bob", Operation.WRITE, "transactional-id:n"));
+        Consumer<PublishBatchRequest.Builder> send = batch -> RpcRules.of(LogServiceGrpc.getPublishBatchMethod())
+                .judge(new Judging<>(access.caller("alice", ""), answer -> {}), batch.build());
+        PublishBatchRequest.Builder allowed = PublishBatchRequest.newBuilder()
+                .addRecords(PublishOneRequest.newBuilder().setTopic("orders"));
+
+        send.accept(allowed);
+        assertThatThrownBy(() -> send.accept(allowed.clone()
+                        .addRecords(PublishOneRequest.newBuilder().setTopic("wages"))))
+                .hasMessageContaining("may not write topic:wages");
+        assertThatThrownBy(() -> send.accept(allowed.clone().setProducerName("n")))
+                .hasMessageContaining("may not write transactional-id:n");
     }
 
     @Test
