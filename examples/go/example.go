@@ -1,13 +1,15 @@
 // Publishes keyed records to a topic, and consumes them in a group: example HOST:PORT TOPIC GROUP
 package main
 
+//go:generate protoc -I ../../proto/src/main/proto --go_out=. --go-grpc_out=. lograft/v1/common.proto lograft/v1/log_service.proto
+
 import (
 	"context"
 	"fmt"
 	"log"
 	"os"
 
-	pb "lograft/v1"
+	pb "example/lograft/v1"
 
 	"google.golang.org/grpc"
 )
@@ -25,16 +27,21 @@ func main() {
 	connection, err := grpc.Dial(os.Args[1], grpc.WithInsecure())
 	check(err)
 	client := pb.NewLogServiceClient(connection)
-	out, err := client.Publish(context.Background())
+	out, err := client.PublishBatch(context.Background())
 	check(err)
+	batch := &pb.PublishBatchRequest{}
 	for i := 0; i < count; i++ {
 		record := &pb.NewRecord{Key: []byte(fmt.Sprint("customer-", i%3)), Value: []byte(fmt.Sprint("order ", i))}
-		check(out.Send(&pb.PublishRequest{CorrelationId: int64(i), Topic: topic, Record: record}))
+		batch.Records = append(batch.Records, &pb.PublishOneRequest{Topic: topic, Record: record})
 	}
-	for i := 0; i < count; i++ {
-		answer, err := out.Recv()
-		check(err)
-		fmt.Printf("published %d: %d@%d %v\n", answer.CorrelationId, answer.Partition, answer.Offset, answer.Failure)
+	check(out.Send(batch))
+	written, err := out.Recv()
+	check(err)
+	for i, result := range written.Results {
+		if result.Failure != nil {
+			log.Fatalf("record %d: %s", i, result.Failure.Message)
+		}
+		fmt.Printf("published %d: %d@%d\n", i, result.Partition, result.Offset)
 	}
 	in, err := client.Subscribe(context.Background())
 	check(err)

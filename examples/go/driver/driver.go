@@ -1,4 +1,4 @@
-// Carries out calls of LogService that come as lines, for the conformance test (see ../conformance).
+// Carries out calls of LogService that come as lines, for the conformance test (see ../../conformance).
 //
 // Commands: open ID METHOD ADDRESS, send ID JSON, end ID, cancel ID, call ID METHOD ADDRESS JSON.
 // Answers: message ID JSON, status ID CODE DETAILS TEXT.
@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	pb "lograft/v1"
+	pb "example/lograft/v1"
 
 	oldproto "github.com/golang/protobuf/proto" // What the status of this version of gRPC is made of.
 	"google.golang.org/grpc"
