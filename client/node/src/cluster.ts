@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Connection, logService } from "./connection";
+import { Admin } from "./admin";
+import { Connection } from "./connection";
 import { known, LograftError } from "./errors";
 import { Publisher } from "./publisher";
-import { type Message, type Published, toWire } from "./records";
+import type { Message, Published } from "./records";
 import { readDirectory, type Security } from "./security";
 import { type SubscribeOptions, Subscription } from "./subscription";
-import { transact } from "./transactions";
+import { Transactions } from "./transactions";
 import { Worker } from "./worker";
 
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}$/;
-const PROBE_TIMEOUT_MS = 10_000;
 
 export interface ConnectOptions {
   /** gRPC addresses, as an array or with commas. Default: LOGRAFT_BOOTSTRAP, or else localhost:7400. */
@@ -20,8 +20,10 @@ export interface ConnectOptions {
   clientId?: string;
   /** For how long the brokers are tried again. Default: 10,000. */
   connectTimeoutMs?: number;
-  /** For how long a record is retried. Default: 120,000. */
+  /** For how long a record or a transaction is retried. Default: 120,000. */
   publishTimeoutMs?: number;
+  /** How much memory the queued records may take before `publish` fails with BUSY. Default: 512 MiB. */
+  publishBufferBytes?: number;
   /** Is told of retries and of commits that failed. Default: console.warn. */
   onWarning?: (message: string) => void;
 }
@@ -34,6 +36,7 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
     clientId = "node",
     connectTimeoutMs = 10_000,
     publishTimeoutMs = 120_000,
+    publishBufferBytes = 512 << 20,
     onWarning = (message: string) => console.warn(`lograft: ${message}`),
   }: ConnectOptions = typeof options === "string" ? { brokers: options } : options;
   const addresses = (typeof brokers === "string" ? brokers.split(",") : brokers).map((each) => each.trim());
@@ -43,13 +46,13 @@ export async function connect(options: ConnectOptions | string = {}): Promise<Cl
   if (!/^[ -~]*$/.test(clientId)) {
     throw new LograftError("INVALID_CONFIG", `the client id '${clientId}' is not printable ASCII`);
   }
+  if (!(publishBufferBytes > 0)) throw new LograftError("INVALID_CONFIG", `publishBufferBytes ${publishBufferBytes} is not above 0`);
   const currentSecurity = () => (typeof security === "string" ? readDirectory(security) : security);
   const connection = new Connection(addresses, currentSecurity, clientId, onWarning);
   await findBroker(connection, connectTimeoutMs);
-  return new Cluster(connection, publishTimeoutMs);
+  return new Cluster(connection, publishTimeoutMs, publishBufferBytes);
 }
 
-/** Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL. */
 async function findBroker(connection: Connection, timeoutMs: number): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -57,9 +60,7 @@ async function findBroker(connection: Connection, timeoutMs: number): Promise<vo
     while (failures.length < connection.addresses.length) {
       const link = connection.open();
       try {
-        const stream = link.stream(logService.Publish, PROBE_TIMEOUT_MS);
-        for (stream.finish(); !stream.hasEnded; stream.poll()) await stream.changed(PROBE_TIMEOUT_MS);
-        return;
+        return await link.probe();
       } catch (error) {
         if (!known(error).retriable) throw error;
         failures.push(known(error).message);
@@ -77,22 +78,27 @@ async function findBroker(connection: Connection, timeoutMs: number): Promise<vo
 
 /** A client of one cluster, made by {@link connect}. */
 export class Cluster {
+  /** Creates and describes topics, groups and queues. */
+  readonly admin: Admin;
   readonly #connection: Connection;
   readonly #publisher: Publisher;
+  readonly #transactions: Transactions;
   readonly #subscriptions = new Set<Subscription>();
   readonly #workers = new Set<Worker>();
 
   /** @internal */
-  constructor(connection: Connection, publishTimeoutMs: number) {
+  constructor(connection: Connection, publishTimeoutMs: number, publishBufferBytes: number) {
     this.#connection = connection;
-    this.#publisher = new Publisher(connection, publishTimeoutMs);
+    this.#publisher = new Publisher(connection, publishTimeoutMs, publishBufferBytes);
+    this.#transactions = new Transactions(connection, publishTimeoutMs);
+    this.admin = new Admin(connection);
   }
 
   /**
    * Writes a record. You need not wait for one before the next: records keep the order of the calls in each partition,
-   * and retries write none twice.
+   * and retries write none twice. Fails with BUSY while the queued records take `publishBufferBytes`.
    */
-  async publish(message: Message): Promise<Published> {
+  publish(message: Message): Promise<Published> {
     return this.#publisher.publish(message);
   }
 
@@ -102,10 +108,11 @@ export class Cluster {
    */
   async publishAll(messages: Iterable<Message> | AsyncIterable<Message>): Promise<void> {
     const failures: unknown[] = [];
+    const outcome = { resolve() {}, reject: (error: unknown) => failures.push(error) };
     try {
       for await (const message of messages) {
-        this.#publisher.publish(message).catch((error) => failures.push(error));
-        await this.#publisher.room();
+        while (!this.#publisher.hasRoom) await this.#publisher.progress();
+        this.#publisher.add(message, outcome);
         if (failures.length > 0) break;
       }
     } finally {
@@ -133,20 +140,13 @@ export class Cluster {
   /**
    * Writes all of the messages or none. Make one call at a time with each id.
    *
-   * The call is not retried. After the error OUTCOME_UNKNOWN the messages may be written; after any other they are not.
+   * Passing failures are retried. After the error OUTCOME_UNKNOWN the messages may be written; after any other they are not.
+   *
+   * @param options.group a group that only this id uses, in which its transactions are counted. The call is then also
+   *   retried if its outcome is unknown, as when the broker dies, and is still written once.
    */
-  async transact(transactionalId: string, messages: Iterable<Message>): Promise<Published[]> {
-    const records = [...messages].map(toWire);
-    await findBroker(this.#connection, 0);
-    const link = this.#connection.open();
-    try {
-      return await transact(link, { transactionalId, records });
-    } catch (error) {
-      const { code, message } = known(error);
-      throw ["UNAVAILABLE", "REQUEST_TIMED_OUT"].includes(code) ? new LograftError("OUTCOME_UNKNOWN", message) : error;
-    } finally {
-      link.close();
-    }
+  transact(transactionalId: string, messages: Iterable<Message>, options: { group?: string } = {}): Promise<Published[]> {
+    return this.#transactions.write(transactionalId, messages, options.group);
   }
 
   /** Stops the subscriptions and workers, and waits for the queued records. Each loop then commits and ends by itself. */

@@ -3,20 +3,20 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, type ClientDuplexStream, credentials, Metadata, type MethodDefinition } from "@grpc/grpc-js";
-import { loadSync } from "@grpc/proto-loader";
+import { loadSync, type PackageDefinition } from "@grpc/proto-loader";
 import { type LograftError, ofCall } from "./errors";
 import type { LogServiceDefinition } from "./generated/lograft/v1/LogService";
 import { RelayedCall } from "./relay";
 import { authorization, type Security, tlsOf } from "./security";
 import { QueuedStream } from "./stream";
 
-const protos = loadSync("lograft/v1/log_service.proto", {
-  includeDirs: [join(__dirname, "..", "proto")],
-  longs: Number,
-  enums: String,
-  defaults: true,
-});
-export const logService = protos["lograft.v1.LogService"] as unknown as LogServiceDefinition;
+/** Reads files such as "log_service". */
+export function loadProtos(...names: string[]): PackageDefinition {
+  const files = names.map((name) => `lograft/v1/${name}.proto`);
+  return loadSync(files, { includeDirs: [join(__dirname, "..", "proto")], longs: Number, enums: String, defaults: true });
+}
+
+export const logService = loadProtos("log_service")["lograft.v1.LogService"] as unknown as LogServiceDefinition;
 
 const { version } = require("../package.json") as { version: string };
 
@@ -30,8 +30,9 @@ const OPTIONS = {
   "grpc.use_local_subchannel_pool": 1,
 };
 const CONNECT_TIMEOUT_MS = 20_000;
+const PROBE_TIMEOUT_MS = 10_000;
 
-type Method<Request, Response> = Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
+export type Method<Request, Response> = Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
 
 /** A connection to one broker. Closing it cancels its streams. */
 export class Link {
@@ -48,6 +49,12 @@ export class Link {
     if (login) this.#metadata.set("authorization", login);
     this.#metadata.set("lograft-client-id", clientId);
     this.#client = new Client(address, security ? tlsOf(security) : credentials.createInsecure(), OPTIONS);
+  }
+
+  /** Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL. */
+  async probe(): Promise<void> {
+    const stream = this.stream(logService.Publish, PROBE_TIMEOUT_MS);
+    for (stream.finish(); !stream.hasEnded; stream.poll()) await stream.changed(PROBE_TIMEOUT_MS);
   }
 
   call<Request, Response>(method: Method<Request, Response>, request: Request, timeoutMs: number): Promise<Response> {

@@ -35,7 +35,7 @@ export class LograftError extends Error {
 }
 
 export function ofFailure(failure: { code: string | number; message: string }): LograftError {
-  return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), failure.message);
+  return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), inOwnWords(failure.message));
 }
 
 export function ofCall(ended: StatusObject, address: string): LograftError {
@@ -43,8 +43,15 @@ export function ofCall(ended: StatusObject, address: string): LograftError {
   const details = ended.metadata?.get("grpc-status-details-bin")[0]?.toString("latin1") ?? "";
   const reason = /ERROR_CODE_([A-Z_]+)\x12\nlograft\.io/.exec(details);
   return reason
-    ? new LograftError(reason[1], ended.details)
+    ? new LograftError(reason[1], inOwnWords(ended.details))
     : new LograftError(CODES_OF_GRPC[ended.code] ?? "UNAVAILABLE", `${address}: ${ended.details}`);
+}
+
+/** Brokers advise users of the command line and of bare streams. This package has other means. */
+function inOwnWords(message: string): string {
+  return message
+    .replace(/; all records of .* on have failed: send them again with another producer or stream/, "")
+    .replace("with --security DIR or LOGRAFT_SECURITY", "with connect({ security: DIR }) or LOGRAFT_SECURITY");
 }
 
 /** Passes a LograftError through, and throws anything else, which is no failure of the cluster. */

@@ -1,74 +1,112 @@
 import { randomUUID } from "node:crypto";
-import { type Connection, logService, Retries } from "./connection";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type Connection, Retries } from "./connection";
 import { known, LograftError, ofFailure } from "./errors";
-import type { PublishRequest } from "./generated/lograft/v1/PublishRequest";
+import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import type { PublishResponse__Output } from "./generated/lograft/v1/PublishResponse";
+import { inBatches, oneByOne, type PublishStream } from "./publish-streams";
 import { type Message, type Published, sizeOf, toWire } from "./records";
-import type { QueuedStream } from "./stream";
 
-const IN_FLIGHT_MAX = 1000;
-const BUFFER_RECORDS = 10_000;
-const BUFFER_BYTES = 32 << 20;
+const BATCH_RECORDS = 1000;
+const BATCH_BYTES = 512 << 10;
+// The records of a batch share a deadline, so they must be of about one age.
+const BATCH_MS = 1000;
+// No timer delays a record. Batches grow while this many wait for their response.
+const IN_FLIGHT_MAX = 5;
+const ROOM_RECORDS = 10_000;
+const ROOM_BYTES = 32 << 20;
+// About what the objects of a queued record take.
+const RECORD_OVERHEAD_BYTES = 500;
 // A larger request would end the whole stream.
 const RECORD_BYTES_MAX = (16 << 20) - 1024;
 // An open stream keeps the process alive, so an idle one is closed.
 const IDLE_MS = 5_000;
 
-interface Pending {
-  topic: string;
-  request: PublishRequest;
-  size: number;
-  deadline: number;
+/** Is told the outcome of a record, once. */
+export interface Outcome {
   resolve(published: Published): void;
   reject(error: unknown): void;
 }
 
+interface Batch {
+  firstSequence: number;
+  openedAt: number;
+  records: PublishOneRequest[];
+  outcomes: Outcome[];
+  size: number;
+  /** How many records, from the first on, have their outcome. */
+  settled: number;
+}
+
 /**
- * Writes records in order and once each, through the failures of brokers. It is a named producer with a random name.
- * Each record has a sequence, so brokers drop what is sent again.
+ * Writes records in batches, in order and once each, through the failures of brokers. It is a named producer with a
+ * random name. Each record has a sequence, so brokers drop what is sent again.
  */
 export class Publisher {
   readonly #name = `node-${randomUUID()}`;
-  /** The records without an outcome, by sequence. Those from #oldest to #newest are all there. */
-  readonly #pending = new Map<number, Pending>();
-  #oldest = 1;
-  #newest = 0;
+  /** Those with records that have no outcome, oldest first. */
+  readonly #batches: Batch[] = [];
+  /** How many of the batches were sent on the current stream. */
+  #inFlight = 0;
+  /** The last batch, if it has never been sent. */
+  #filling?: Batch;
+  #sequence = 0;
+  #settled = 0;
   #bytes = 0;
   #waiters: Array<() => void> = [];
-  #stream?: QueuedStream<PublishRequest, PublishResponse__Output>;
+  #stream?: PublishStream;
+  #takesBatches = true;
   #running?: Promise<void>;
   #isClosed = false;
 
   constructor(
     private readonly connection: Connection,
     private readonly timeoutMs: number,
+    private readonly bufferBytes: number,
   ) {}
 
-  /** Throws at once for a record that cannot be queued. */
   publish(message: Message): Promise<Published> {
+    return new Promise((resolve, reject) => this.add(message, { resolve, reject }));
+  }
+
+  /** Throws at once for a record that cannot be queued. */
+  add(message: Message, outcome: Outcome): void {
     if (this.#isClosed) throw new Error("the cluster is closed");
-    const wire = toWire(message);
-    const size = sizeOf(wire);
+    const record = toWire(message);
+    const size = sizeOf(record);
     if (size > RECORD_BYTES_MAX) {
       throw new LograftError("RECORD_TOO_LARGE", `the record has ${size} bytes; the limit is ${RECORD_BYTES_MAX}`);
     }
-    return new Promise((resolve, reject) => {
-      const request = { ...wire, sequence: ++this.#newest };
-      const deadline = performance.now() + this.timeoutMs;
-      this.#pending.set(this.#newest, { topic: message.topic, request, size, deadline, resolve, reject });
-      this.#bytes += size;
+    if (this.#heldBytes >= this.bufferBytes) {
+      const cure = "await earlier records, use publishAll, or raise publishBufferBytes";
+      throw new LograftError("BUSY", `the ${this.#sequence - this.#settled} queued records fill the buffer of ${this.bufferBytes} bytes; ${cure}`);
+    }
+    this.#sequence++;
+    this.#bytes += size;
+    const now = performance.now();
+    let batch = this.#filling;
+    if (!batch || batch.records.length === BATCH_RECORDS || batch.size + size > BATCH_BYTES || now - batch.openedAt > BATCH_MS) {
+      batch = this.#filling = { firstSequence: this.#sequence, openedAt: now, records: [], outcomes: [], size: 0, settled: 0 };
+      this.#batches.push(batch);
       this.#stream?.wake();
-      this.#running ??= this.#run();
-    });
+    }
+    batch.records.push(record);
+    batch.outcomes.push(outcome);
+    batch.size += size;
+    this.#running ??= this.#run();
   }
 
-  /** Waits until few enough records are queued. */
-  async room(): Promise<void> {
-    while (this.#pending.size >= BUFFER_RECORDS || this.#bytes >= BUFFER_BYTES) await this.#progress();
+  /** False while a source that can wait should add no more. */
+  get hasRoom(): boolean {
+    return this.#sequence - this.#settled < ROOM_RECORDS && this.#bytes < ROOM_BYTES && this.#heldBytes < this.bufferBytes;
+  }
+
+  get #heldBytes(): number {
+    return this.#bytes + (this.#sequence - this.#settled) * RECORD_OVERHEAD_BYTES;
   }
 
   async flush(): Promise<void> {
-    for (const last = this.#newest; this.#oldest <= last; ) await this.#progress();
+    for (const last = this.#sequence; this.#settled < last; ) await this.progress();
   }
 
   async close(): Promise<void> {
@@ -77,17 +115,22 @@ export class Publisher {
     await this.#running;
   }
 
-  #progress(): Promise<void> {
+  /** Waits until more records have their outcome. */
+  progress(): Promise<void> {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
   async #run(): Promise<void> {
     const retries = new Retries(this.connection.warn);
-    while (this.#pending.size > 0) {
+    await nextTurn();
+    while (this.#batches.length > 0) {
       try {
         await this.#serve(retries);
       } catch (error) {
-        if (error instanceof LograftError && retries.allows(error)) {
+        if (error instanceof LograftError && error.code === "UNSUPPORTED_VERSION" && this.#takesBatches) {
+          this.#takesBatches = false;
+        } else if (error instanceof LograftError && retries.allows(error)) {
+          this.#takesBatches = true; // The next broker may be newer.
           const reason = `no acknowledgement within ${this.timeoutMs} ms, so it may be written: ${error.message}`;
           this.#giveUp(performance.now(), new LograftError("OUTCOME_UNKNOWN", reason));
           await retries.pause("publishing", error);
@@ -99,60 +142,68 @@ export class Publisher {
     this.#running = undefined;
   }
 
-  /** Sends all pending records on a new stream, until it is idle or fails. */
+  /** Sends all queued records on a new stream, until it is idle or fails. */
   async #serve(retries: Retries): Promise<void> {
     const link = this.connection.open();
-    const stream = link.stream(logService.Publish);
+    const stream = (this.#takesBatches ? inBatches : oneByOne)(link);
     this.#stream = stream;
-    const first = this.#oldest;
-    let next = first;
+    let producerName = this.#name;
     // After a failure the stream may refuse that partition for good, so further records take a new one.
     let isSpent = false;
     try {
-      while (next > this.#oldest || (!isSpent && this.#pending.size > 0)) {
-        for (; !isSpent && next <= this.#newest && next - this.#oldest < IN_FLIGHT_MAX; next++) {
-          stream.send({ ...this.#pending.get(next)?.request, producerName: next === first ? this.#name : "" });
+      while (this.#inFlight > 0 || (!isSpent && this.#batches.length > 0)) {
+        for (; !isSpent && this.#inFlight < Math.min(IN_FLIGHT_MAX, this.#batches.length); producerName = "") {
+          const batch = this.#batches[this.#inFlight++];
+          if (batch === this.#filling) this.#filling = undefined;
+          stream.send(producerName, batch.firstSequence + batch.settled, batch.records.slice(batch.settled));
         }
         await stream.changed(IDLE_MS);
-        for (let response = stream.poll(); response; response = stream.poll()) {
-          isSpent = !this.#onResponse(response) || isSpent;
+        for (let results = stream.poll(); results; results = stream.poll()) {
+          for (const result of results) isSpent = !this.#onResult(result) || isSpent;
           retries.succeeded();
         }
-        if (stream.hasEnded) throw new LograftError("UNAVAILABLE", `${link.address} ended the stream`);
-        if (this.#pending.size === 0 && !this.#isClosed) await stream.changed(IDLE_MS);
+        if (stream.hasEnded()) throw new LograftError("UNAVAILABLE", `${link.address} ended the stream`);
+        if (this.#batches.length === 0 && !this.#isClosed) await stream.changed(IDLE_MS);
+        // What the application publishes in this turn of the event loop goes into one batch.
+        await nextTurn();
       }
     } catch (error) {
       if (known(error).retriable) this.connection.avoid(link);
       throw error;
     } finally {
       this.#stream = undefined;
+      this.#inFlight = 0;
       link.close();
     }
   }
 
-  /** True if the record was written. */
-  #onResponse({ failure, partition, offset }: PublishResponse__Output): boolean {
+  /** True if the record was written. Throws a retriable failure, from which on all records are resent. */
+  #onResult({ failure, partition, offset }: PublishResponse__Output): boolean {
     const error = failure && ofFailure(failure);
     if (error?.retriable) throw error;
-    const pending = this.#settleOldest();
-    if (error) pending?.reject(error);
-    else pending?.resolve({ topic: pending.topic, partition, offset: offset < 0 ? null : offset });
+    const { records, settled } = this.#batches[0];
+    const outcome = this.#settleOldest();
+    if (error) outcome.reject(error);
+    else outcome.resolve({ topic: records[settled].topic ?? "", partition, offset: offset < 0 ? null : offset });
     return !error;
   }
 
   /** Fails the records whose deadline is before `due`. */
   #giveUp(due: number, error: unknown): void {
-    for (const pending of this.#pending.values()) {
-      if (pending.deadline > due) return;
-      this.#settleOldest()?.reject(error);
-    }
+    while (this.#batches.length > 0 && this.#batches[0].openedAt + this.timeoutMs <= due) this.#settleOldest().reject(error);
   }
 
-  #settleOldest(): Pending | undefined {
-    const pending = this.#pending.get(this.#oldest);
-    this.#pending.delete(this.#oldest++);
-    this.#bytes -= pending?.size ?? 0;
-    for (const wake of this.#waiters.splice(0)) wake();
-    return pending;
+  #settleOldest(): Outcome {
+    const batch = this.#batches[0];
+    const outcome = batch.outcomes[batch.settled++];
+    this.#settled++;
+    if (batch.settled === batch.records.length) {
+      this.#batches.shift();
+      this.#inFlight = Math.max(0, this.#inFlight - 1);
+      this.#bytes -= batch.size;
+      if (batch === this.#filling) this.#filling = undefined;
+      for (const wake of this.#waiters.splice(0)) wake();
+    }
+    return outcome;
   }
 }

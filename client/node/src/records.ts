@@ -1,7 +1,11 @@
 // What applications write and read.
 
+import type { Header } from "./generated/lograft/v1/Header";
 import type { LogRecord__Output } from "./generated/lograft/v1/LogRecord";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
+
+// For the tags and lengths of a field, and for the numbers of a record.
+const FIELD_BYTES = 16;
 
 /** Text is written as UTF-8. */
 export type Data = Uint8Array | string | null;
@@ -30,6 +34,7 @@ export interface Position {
 /** Where a record was written. */
 export interface Published {
   topic: string;
+  /** -1 if a transaction was repeated after it had been written, and its message named no partition. */
   partition: number;
   /** Null if the record was resent, and the broker no longer knows the offset of the first attempt. */
   offset: number | null;
@@ -44,34 +49,42 @@ export interface LogRecord extends Position {
 }
 
 /** Copies the bytes, so that the caller may reuse its buffers while the record is retried. */
-export function toWire({ topic, value, key, headers = [], partition, timestampMs, deliverAtMs }: Message): PublishOneRequest {
+export function toWire({ topic, value, key, headers, partition, timestampMs, deliverAtMs }: Message): PublishOneRequest {
   if (typeof topic !== "string") throw new TypeError("a message needs a topic");
   if (value === undefined) throw new TypeError("a message needs a value; null writes a tombstone");
-  if (![partition ?? 0, timestampMs ?? 0, deliverAtMs ?? 0].every(Number.isSafeInteger) || Math.abs(partition ?? 0) >= 2 ** 31) {
+  if (!(isWhole(partition) && isWhole(timestampMs) && isWhole(deliverAtMs)) || Math.abs(partition ?? 0) >= 2 ** 31) {
     throw new TypeError("partition, timestampMs and deliverAtMs are whole numbers");
   }
   if (deliverAtMs && deliverAtMs > 0 && deliverAtMs < Date.UTC(1973, 0)) {
     throw new RangeError(`deliverAtMs ${deliverAtMs} is before 1973; give milliseconds since 1970, not seconds or a delay`);
   }
-  const pairs: Array<readonly [string, Data]> = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
   return {
     topic,
     partition,
     record: {
       key: bytes(key),
       value: bytes(value),
-      headers: pairs.map(([name, data]) => ({ key: String(name), value: bytes(data) })),
+      headers: headers && headersToWire(headers),
       timestampMs,
       deliverAtMs,
     },
   };
 }
 
+function isWhole(number: number | undefined): boolean {
+  return Number.isSafeInteger(number ?? 0);
+}
+
+function headersToWire(headers: NonNullable<Message["headers"]>): Header[] {
+  const pairs: Array<readonly [string, Data]> = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
+  return pairs.map(([name, data]) => ({ key: String(name), value: bytes(data) }));
+}
+
 /** At least the encoded size. */
 export function sizeOf({ topic = "", record }: PublishOneRequest): number {
-  const headers = (record?.headers ?? []).map(({ key = "", value }) => Buffer.byteLength(key) + (value?.length ?? 0));
-  const parts = [Buffer.byteLength(topic), record?.key?.length ?? 0, record?.value?.length ?? 0, ...headers];
-  return parts.reduce((sum, size) => sum + size + 16, 0);
+  let size = Buffer.byteLength(topic) + (record?.key?.length ?? 0) + (record?.value?.length ?? 0) + 4 * FIELD_BYTES;
+  if (record?.headers) for (const { key = "", value } of record.headers) size += Buffer.byteLength(key) + (value?.length ?? 0) + FIELD_BYTES;
+  return size;
 }
 
 export function fromWire({ topic, partition, offset, key, value, headers, timestampMs }: LogRecord__Output): LogRecord {

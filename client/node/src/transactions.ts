@@ -1,10 +1,68 @@
-import { type Link, logService } from "./connection";
+// The call Transact, and when it is repeated.
+
+import { committedOffset } from "./admin";
+import { type Connection, type Link, logService, Retries } from "./connection";
+import { known, LograftError } from "./errors";
 import type { TransactRequest } from "./generated/lograft/v1/TransactRequest";
-import type { Published } from "./records";
+import type { TransactResponse__Output } from "./generated/lograft/v1/TransactResponse";
+import { type Message, type Published, toWire } from "./records";
 
 const TIMEOUT_MS = 90_000;
+const OPEN_OUTCOMES = ["OUTCOME_UNKNOWN", "UNAVAILABLE", "REQUEST_TIMED_OUT"];
 
-export async function transact(link: Link, request: TransactRequest): Promise<Published[]> {
-  const { records } = await link.call(logService.Transact, request, TIMEOUT_MS);
-  return records.map(({ partition, offset }, i) => ({ topic: request.records?.[i].topic ?? "", partition, offset }));
+export function transact(link: Link, request: TransactRequest): Promise<TransactResponse__Output> {
+  return link.call(logService.Transact, request, TIMEOUT_MS);
+}
+
+/**
+ * Transactions that read nothing. With a group, each commits a number above those before it. A broker takes a call
+ * whose commit the group has reached for a repeat, so the call can be repeated even if its outcome is unknown.
+ */
+export class Transactions {
+  /** The last number of each group. A call that has failed may still commit it, so it is never used again. */
+  readonly #numbers = new Map<string, number>();
+
+  constructor(
+    private readonly connection: Connection,
+    private readonly timeoutMs: number,
+  ) {}
+
+  async write(transactionalId: string, messages: Iterable<Message>, group?: string): Promise<Published[]> {
+    const records = [...messages].map(toWire);
+    const retries = new Retries(this.connection.warn);
+    const deadline = performance.now() + this.timeoutMs;
+    let request: TransactRequest = { transactionalId, records };
+    let mayBeWritten = false;
+    for (;;) {
+      const link = this.connection.open();
+      let isSent = false;
+      let failure: LograftError;
+      try {
+        await link.probe();
+        if (group && records.length > 0 && !mayBeWritten) {
+          const topic = records[0].topic ?? "";
+          const offset = Math.max(await committedOffset(link, group, topic, 0), this.#numbers.get(group) ?? 0) + 1;
+          this.#numbers.set(group, offset);
+          request = { ...request, group, commits: [{ topic, partition: 0, offset }] };
+        }
+        isSent = true;
+        const { duplicate, records: places } = await transact(link, request);
+        if (duplicate && !mayBeWritten) throw new LograftError("TRANSACTION_ABORTED", `another transaction was counted in group '${group}'`);
+        return records.map(({ topic = "", partition = -1 }, i) =>
+          duplicate ? { topic, partition, offset: null } : { topic, partition: places[i].partition, offset: places[i].offset },
+        );
+      } catch (error) {
+        failure = known(error);
+      } finally {
+        link.close();
+      }
+      if (failure.retriable) this.connection.avoid(link);
+      mayBeWritten ||= isSent && OPEN_OUTCOMES.includes(failure.code);
+      const mayPass = failure.retriable || failure.code === "TRANSACTION_ABORTED";
+      if (!mayPass || (mayBeWritten && !group) || performance.now() >= deadline) {
+        throw mayBeWritten && failure.code !== "OUTCOME_UNKNOWN" ? new LograftError("OUTCOME_UNKNOWN", failure.message) : failure;
+      }
+      await retries.pause("the transaction", failure);
+    }
+  }
 }

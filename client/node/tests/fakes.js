@@ -11,7 +11,7 @@ exports.scriptedConnection = (...scripts) => {
     const requests = [];
     const broker = {
       answer: (response) => call.emit("data", response),
-      die: () => call.emit("error", { code: status.UNAVAILABLE, details: "the broker is gone" }),
+      die: (code = status.UNAVAILABLE) => call.emit("error", { code, details: "the broker is gone" }),
     };
     call.write = (request) => {
       requests.push(request);

@@ -1,50 +1,83 @@
 const assert = require("node:assert/strict");
 const { test } = require("node:test");
+const { status } = require("@grpc/grpc-js");
 const { Publisher } = require("../dist/publisher");
 const { scriptedConnection } = require("./fakes");
 
 const MESSAGE = { topic: "orders", value: "x" };
-const writes = ({ sequence }, broker) => broker.answer({ partition: 0, offset: sequence });
-const refuses = (code) => (_, broker) => broker.answer({ failure: { code: `ERROR_CODE_${code}`, message: "" } });
+const refusal = (code, message = "") => ({ failure: { code: `ERROR_CODE_${code}`, message } });
+/** Writes each record at the offset of its sequence, unless that has a refusal. */
+const answers = (refusals = {}) => ({ firstSequence, records }, broker) =>
+  broker.answer({ results: records.map((_, i) => refusals[firstSequence + i] ?? { partition: 0, offset: firstSequence + i }) });
+const sent = (link) => link.requests.map(({ firstSequence, records }) => [firstSequence, records.length]);
 
-async function offsets(connection, count, timeoutMs = 600_000) {
-  const publisher = new Publisher(connection, timeoutMs);
-  const all = Promise.all(Array.from({ length: count }, () => publisher.publish(MESSAGE)));
-  const [written] = await Promise.all([all, publisher.close()]);
-  return written.map(({ offset }) => offset);
+async function offsets(connection, count, { timeoutMs = 600_000, bufferBytes = 1 << 30, message = MESSAGE } = {}) {
+  const publisher = new Publisher(connection, timeoutMs, bufferBytes);
+  const all = Promise.allSettled(Array.from({ length: count }, () => publisher.publish(message)));
+  const [outcomes] = await Promise.all([all, publisher.close()]);
+  return outcomes.map(({ value, reason }) => value?.offset ?? reason.message);
 }
 
-test("unanswered records are resent with their name and sequences", async () => {
-  const diesAfterOne = (request, broker) => (request.sequence === 1 ? writes(request, broker) : broker.die());
-  const connection = scriptedConnection(diesAfterOne, writes);
+test("the records of one turn share batches, up to the limits", async () => {
+  const [small, large] = [scriptedConnection(answers()), scriptedConnection(answers())];
 
-  assert.deepEqual(await offsets(connection, 3), [1, 2, 3]);
+  assert.deepEqual(await offsets(small, 2500), Array.from({ length: 2500 }, (_, i) => i + 1));
+  assert.deepEqual(sent(small.links[0]), [[1, 1000], [1001, 1000], [2001, 500]]);
+  await offsets(large, 3, { message: { topic: "orders", value: Buffer.alloc(200 << 10) } });
+  assert.deepEqual(sent(large.links[0]), [[1, 2], [3, 1]]);
+});
+
+test("unanswered batches are resent with their name and sequences", async () => {
+  const diesAfterOne = (request, broker) => (request.firstSequence === 1 ? answers()(request, broker) : broker.die());
+  const connection = scriptedConnection(diesAfterOne, answers());
+
+  assert.equal((await offsets(connection, 2001)).at(-1), 2001);
   const [first, second] = connection.links;
   assert.ok(first.requests[0].producerName);
-  assert.deepEqual(
-    second.requests.map(({ sequence, producerName }) => [sequence, producerName]),
-    [
-      [2, first.requests[0].producerName],
-      [3, ""],
-    ],
-  );
+  assert.deepEqual(sent(second), [[1001, 1000], [2001, 1]]);
+  assert.deepEqual(second.requests.map(({ producerName }) => producerName), [first.requests[0].producerName, ""]);
   assert.deepEqual(connection.avoided, [first]);
 });
 
 test("a retriable failure resends from that record on", async () => {
-  assert.deepEqual(await offsets(scriptedConnection(refuses("NOT_ENOUGH_REPLICAS"), writes), 2), [1, 2]);
+  const connection = scriptedConnection(answers({ 2: refusal("NOT_ENOUGH_REPLICAS") }), answers());
+
+  assert.deepEqual(await offsets(connection, 3), [1, 2, 3]);
+  assert.deepEqual(sent(connection.links[1]), [[2, 2]]);
 });
 
-test("a refused record fails alone", async () => {
-  const publisher = new Publisher(scriptedConnection(refuses("UNKNOWN_TOPIC"), writes), 600_000);
+test("a refused record fails alone, without advice about streams", async () => {
+  const advice = "no topic; all records of orders from sequence 2 on have failed: send them again with another producer or stream";
+
+  assert.deepEqual(await offsets(scriptedConnection(answers({ 2: refusal("UNKNOWN_TOPIC", advice) })), 3), [1, "UNKNOWN_TOPIC: no topic", 3]);
+});
+
+test("records after a refusal take a new stream", async () => {
+  const publisher = new Publisher(scriptedConnection(answers({ 1: refusal("UNKNOWN_TOPIC") }), answers()), 600_000, 1 << 20);
 
   await assert.rejects(publisher.publish(MESSAGE), { code: "UNKNOWN_TOPIC" });
   assert.equal((await publisher.publish(MESSAGE)).offset, 2);
   await publisher.close();
 });
 
-test("a record that runs out of time may be written", async () => {
-  const connection = scriptedConnection((_, broker) => broker.die());
+test("a broker without batches gets single records", async () => {
+  const writesOne = ({ sequence }, broker) => broker.answer({ partition: 0, offset: sequence });
+  const connection = scriptedConnection((_, broker) => broker.die(status.UNIMPLEMENTED), writesOne);
 
-  await assert.rejects(offsets(connection, 1, 0), { code: "OUTCOME_UNKNOWN" });
+  assert.deepEqual(await offsets(connection, 3), [1, 2, 3]);
+  assert.equal(connection.links[1].requests[0].producerName, connection.links[0].requests[0].producerName);
+  assert.deepEqual(connection.avoided, []);
+});
+
+test("a full buffer refuses further records at once", async () => {
+  const [first, second, third] = await offsets(scriptedConnection(answers()), 3, { bufferBytes: 1000 });
+
+  assert.deepEqual([first, second], [1, 2]);
+  assert.match(third, /^BUSY: the 2 queued records fill the buffer/);
+});
+
+test("a record that runs out of time may be written", async () => {
+  const [outcome] = await offsets(scriptedConnection((_, broker) => broker.die()), 1, { timeoutMs: 0 });
+
+  assert.match(outcome, /^OUTCOME_UNKNOWN/);
 });

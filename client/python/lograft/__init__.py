@@ -4,9 +4,22 @@
         cluster.publish("orders", "two coffees", key="42")
         for record in cluster.subscribe("orders", group="billing"):
             print(record.offset, record.text)
+
+:mod:`lograft.aio` has the same for asyncio.
 """
 
+from . import aio
+from ._admin import Admin
 from ._cluster import Cluster, connect
+from ._descriptions import (
+    GroupDescription,
+    GroupOffset,
+    Member,
+    PartitionDescription,
+    QueueDescription,
+    QueuePartition,
+    TopicDescription,
+)
 from ._errors import LograftError
 from ._handling import Delivery, Reject, Retry
 from ._records import Message, Published, Record
@@ -15,16 +28,25 @@ from ._subscription import Subscription
 from ._worker import Worker
 
 __all__ = [
+    "Admin",
     "Cluster",
     "Delivery",
+    "GroupDescription",
+    "GroupOffset",
     "LograftError",
+    "Member",
     "Message",
+    "PartitionDescription",
     "Published",
+    "QueueDescription",
+    "QueuePartition",
     "Record",
     "Reject",
     "Retry",
     "Security",
     "Subscription",
+    "TopicDescription",
     "Worker",
+    "aio",
     "connect",
 ]

@@ -10,19 +10,19 @@ from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import Future
 from typing import Literal
 
+from ._admin import Admin
 from ._connection import Connection
 from ._errors import LograftError
 from ._publisher import Publisher
 from ._reading import to_positions
-from ._records import Data, Headers, Message, Published
+from ._records import Data, Headers, Message, Published, encode
 from ._security import Security
 from ._subscription import Subscription
-from ._transactions import add_messages, transact
+from ._transactions import Transactions
 from ._worker import Worker
 from .v1 import log_service_pb2 as log
 
 _ADDRESS = re.compile(r"(\[[0-9a-fA-F:.]+\]|[\w.-]+):\d{1,5}")
-_PROBE_TIMEOUT = 10.0
 _RESETS = {"earliest": "OFFSET_RESET_EARLIEST", "latest": "OFFSET_RESET_LATEST", "error": "OFFSET_RESET_ERROR"}
 
 
@@ -40,7 +40,7 @@ def connect(
     :param security: a directory as for --security, or a :class:`Security`. Default: LOGRAFT_SECURITY, or else no TLS.
     :param client_id: the name under which operators see this client, in ASCII.
     :param connect_timeout: for how many seconds the brokers are tried again.
-    :param publish_timeout: for how many seconds a record is retried.
+    :param publish_timeout: for how many seconds a record or a transaction is retried.
     """
     listed = (os.environ.get("LOGRAFT_BOOTSTRAP") or "localhost:7400") if brokers is None else brokers
     addresses = [each.strip() for each in (listed.split(",") if isinstance(listed, str) else listed)]
@@ -59,14 +59,13 @@ def connect(
 
 
 def _find_broker(connection: Connection, timeout: float) -> None:
-    """Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL."""
     deadline = time.monotonic() + timeout
     while True:
         failures = []
         for _ in connection.addresses:
             with contextlib.closing(connection.open()) as link:
                 try:
-                    list(link.stream("LogService/Publish", iter(()), log.PublishResponse, _PROBE_TIMEOUT))
+                    link.probe()
                     return
                 except LograftError as error:
                     if not error.retriable:
@@ -87,6 +86,9 @@ class Cluster:
     def __init__(self, connection: Connection, publish_timeout: float) -> None:
         self._connection = connection
         self._publisher = Publisher(connection, publish_timeout)
+        self._transactions = Transactions(connection, publish_timeout)
+        self.admin = Admin(connection)
+        """Creates and describes topics, groups and queues."""
         self._lock = threading.Lock()
         self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
         self._workers: weakref.WeakSet[Worker] = weakref.WeakSet()
@@ -113,7 +115,7 @@ class Cluster:
         Blocks while 10,000 records or 32 MiB are waiting. See :class:`Message` for the arguments.
         """
         self._connection.check_process()
-        return self._publisher.publish(Message(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms))
+        return self._publisher.publish(topic, encode(topic, value, key, headers, partition, timestamp_ms, deliver_at_ms))
 
     def flush(self) -> None:
         """Waits for the queued records. Raises the first failure of a record since the last flush."""
@@ -170,21 +172,16 @@ class Cluster:
             self._workers.add(worker)
         return worker
 
-    def transact(self, transactional_id: str, messages: Iterable[Message]) -> list[Published]:
+    def transact(self, transactional_id: str, messages: Iterable[Message], *, group: str | None = None) -> list[Published]:
         """Writes all of the messages or none. Make one call at a time with each id.
 
-        The call is not retried. After the error OUTCOME_UNKNOWN the messages may be written; after any other they are not.
+        Passing failures are retried. After the error OUTCOME_UNKNOWN the messages may be written; after any other they
+        are not.
+
+        :param group: a group that only this id uses, in which its transactions are counted. The call is then also
+            retried if its outcome is unknown, as when the broker dies, and is still written once.
         """
-        request = log.TransactRequest(transactional_id=transactional_id)
-        add_messages(request, messages)
-        _find_broker(self._connection, 0.0)
-        with contextlib.closing(self._connection.open()) as link:
-            try:
-                return transact(link, request)
-            except LograftError as error:
-                if error.code in ("UNAVAILABLE", "REQUEST_TIMED_OUT"):
-                    raise LograftError("OUTCOME_UNKNOWN", error.message) from None
-                raise
+        return self._transactions.write(transactional_id, messages, group)
 
     def close(self) -> None:
         """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does."""

@@ -13,9 +13,12 @@ from google.protobuf.message import Message
 
 from ._errors import LograftError, of_call
 from ._security import Security, authorization
+from .v1 import log_service_pb2 as log
 
 LOG = logging.getLogger("lograft")
 Response = TypeVar("Response", bound=Message)
+
+_PROBE_TIMEOUT = 10.0
 
 
 def _user_agent() -> str:
@@ -55,9 +58,16 @@ class Link:
         """Lets the broker end the later streams if this process sends nothing for 30 seconds."""
         self._metadata.append(("lograft-heartbeats", "true"))
 
-    def call(self, method: str, request: Message, response: type[Response], timeout: float) -> Response:
-        """Makes a call such as "LogService/Transact"."""
-        unary = self._channel.unary_unary(f"/lograft.v1.{method}", _serialize, response.FromString)
+    def probe(self) -> None:
+        """Opens an empty Publish stream, which checks TLS and credentials, and needs no ACL."""
+        list(self.stream("LogService/Publish", iter(()), log.PublishResponse, _PROBE_TIMEOUT))
+
+    def call(
+        self, method: str, request: Message, response: type[Response], timeout: float, *, relay_to: int | None = None
+    ) -> Response:
+        """Makes a call such as "LogService/Transact". The broker passes it on if `relay_to` is a broker's id."""
+        relay = "" if relay_to is None else f"relay.{relay_to}."
+        unary = self._channel.unary_unary(f"/{relay}lograft.v1.{method}", _serialize, response.FromString)
         try:
             answer: Response = unary(request, timeout=timeout, metadata=self._metadata)
         except grpc.RpcError as error:

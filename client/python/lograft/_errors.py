@@ -25,6 +25,12 @@ _CODES_OF_GRPC = {
     "DEADLINE_EXCEEDED": "REQUEST_TIMED_OUT",
 }
 
+# Brokers advise users of the command line and of bare streams. This package has other means.
+_ADVICE = (
+    (re.compile(r"; all records of .* on have failed: send them again with another producer or stream"), ""),
+    (re.compile(r"with --security DIR or LOGRAFT_SECURITY"), "with connect(security=DIR) or LOGRAFT_SECURITY"),
+)
+
 
 class LograftError(Exception):
     """A failure, with a `code` from the manual's list of errors, such as "UNKNOWN_TOPIC"."""
@@ -45,7 +51,8 @@ class LograftError(Exception):
 
 def of_failure(failure: common_pb2.Failure) -> LograftError:
     known = common_pb2.DESCRIPTOR.enum_types_by_name["ErrorCode"].values_by_number.get(failure.code)
-    return LograftError(known.name.removeprefix(_PREFIX) if known else f"ERROR_{failure.code}", failure.message)
+    code = known.name.removeprefix(_PREFIX) if known else f"ERROR_{failure.code}"
+    return LograftError(code, _in_own_words(failure.message))
 
 
 def of_call(error: grpc.RpcError, address: str) -> LograftError:
@@ -53,5 +60,11 @@ def of_call(error: grpc.RpcError, address: str) -> LograftError:
     details = dict(error.trailing_metadata() or ()).get("grpc-status-details-bin", b"")
     reason = re.search(rb"ERROR_CODE_([A-Z_]+)\x12\x0alograft\.io", details)
     if reason:
-        return LograftError(reason.group(1).decode(), error.details())
+        return LograftError(reason.group(1).decode(), _in_own_words(error.details()))
     return LograftError(_CODES_OF_GRPC.get(error.code().name, "UNAVAILABLE"), f"{address}: {error.details()}")
+
+
+def _in_own_words(message: str) -> str:
+    for advice, own in _ADVICE:
+        message = advice.sub(own, message)
+    return message

@@ -46,12 +46,16 @@ class UnusableHandler(TypeError):
         super().__init__("the handler is a generator, whose body would not run; use a function or an async function")
 
 
+def check_handler(handler: Callable[[Delivery], object]) -> None:
+    if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise UnusableHandler()
+
+
 class Handling:
     """One handler, for use by several threads. All its coroutines share one event loop, as asyncio's clients need."""
 
     def __init__(self, handler: Callable[[Delivery], object]) -> None:
-        if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
-            raise UnusableHandler()
+        check_handler(handler)
         self._handler = handler
         self._lock = threading.Lock()
         self._thread: threading.Thread | None = None

@@ -1,5 +1,6 @@
 """What applications write and read."""
 
+import functools
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -34,6 +35,7 @@ class Published:
 
     topic: str
     partition: int
+    """-1 if a transaction was repeated after it had been written, and its message named no partition."""
     offset: int | None
     """None if the record was resent, and the broker no longer knows the offset of the first attempt."""
 
@@ -69,6 +71,46 @@ def to_wire(message: Message) -> log.NewRecord:
         timestamp_ms=message.timestamp_ms,
         deliver_at_ms=_deliver_at_ms(message.deliver_at_ms),
     )
+
+
+def encode(
+    topic: str,
+    value: Data,
+    key: Data = None,
+    headers: Headers = (),
+    partition: int | None = None,
+    timestamp_ms: int | None = None,
+    deliver_at_ms: float | None = None,
+) -> bytes:
+    """A PublishBatchRequest with this record alone.
+
+    Building protobuf's objects would take most of a record's CPU time. So the fields that hold the key and the value are
+    written here, and protobuf encodes only the rest.
+    """
+    key_bytes = key.encode() if type(key) is str else _bytes(key)
+    value_bytes = value if type(value) is bytes else _bytes(value)
+    record = b"" if key_bytes is None else _head(1, len(key_bytes)) + key_bytes
+    if value_bytes is not None:
+        record += _head(2, len(value_bytes)) + value_bytes
+    if headers or timestamp_ms is not None or deliver_at_ms is not None:
+        record += to_wire(Message(topic, None, None, headers, None, timestamp_ms, deliver_at_ms)).SerializeToString()
+    start = _place(topic, partition) + _head(3, len(record))
+    return _head(2, len(start) + len(record)) + start + record
+
+
+@functools.lru_cache(maxsize=4096, typed=True)
+def _place(topic: str, partition: int | None) -> bytes:
+    return bytes(log.PublishOneRequest(topic=topic, partition=partition).SerializeToString())
+
+
+@functools.lru_cache(maxsize=4096)
+def _head(field_number: int, size: int) -> bytes:
+    """The tag and the length of a field of bytes, or of a message."""
+    head = [field_number << 3 | 2]
+    while size > 0x7F:
+        head.append(size & 0x7F | 0x80)
+        size >>= 7
+    return bytes([*head, size])
 
 
 def from_wire(record: log.LogRecord) -> Record:

@@ -1,68 +1,101 @@
+import concurrent.futures
 import itertools
+import math
+import threading
 import unittest
+from unittest import mock
 
 from fakes import ScriptedConnection, death
 from lograft._errors import LograftError
 from lograft._publisher import Publisher
-from lograft._records import Message
+from lograft._records import Message, encode, to_wire
 from lograft.v1 import common_pb2 as common
 from lograft.v1 import log_service_pb2 as log
 
 
-def writes_all(requests):
-    for request in requests:
-        yield log.PublishResponse(offset=request.sequence)
+def answers(refusals=None):
+    """Writes each record at the offset of its sequence, unless that has a refusal."""
+
+    def script(requests):
+        for request in requests:
+            sequences = range(request.first_sequence, request.first_sequence + len(request.records))
+            results = [(refusals or {}).get(each, log.PublishResponse(offset=each)) for each in sequences]
+            yield log.PublishBatchResponse(results=results, failed_count=sum(each.HasField("failure") for each in results))
+
+    return script
 
 
-def failure(code):
-    return log.PublishResponse(failure=common.Failure(code=f"ERROR_CODE_{code}"))
+def refusal(code, message=""):
+    return log.PublishResponse(failure=common.Failure(code=f"ERROR_CODE_{code}", message=message))
+
+
+def sent(link):
+    return [(each.first_sequence, len(each.records)) for each in link.requests]
 
 
 class PublisherTest(unittest.TestCase):
-    def publish(self, connection, count, timeout=600.0):
+    def publish(self, connection, count, timeout=600.0, value="x"):
         self.publisher = Publisher(connection, timeout)
         self.addCleanup(self.publisher.close)
-        return [self.publisher.publish(Message("orders", "x")) for _ in range(count)]
+        # The lock keeps the publisher's thread from sending before all records are queued.
+        with self.publisher._lock, mock.patch("lograft._publisher._BATCH_SECONDS", math.inf):
+            return [self.publisher.publish("orders", encode("orders", value)) for _ in range(count)]
 
-    def test_unanswered_records_are_resent_with_their_name_and_sequences(self):
+    def test_waiting_records_share_batches_up_to_the_limits(self):
+        small, large = ScriptedConnection(answers()), ScriptedConnection(answers())
+
+        self.assertEqual([each.result().offset for each in self.publish(small, 2500)], list(range(1, 2501)))
+        self.assertEqual(sent(small.links[0]), [(1, 1000), (1001, 1000), (2001, 500)])
+        self.publish(large, 3, value=bytes(200 << 10))[-1].result()
+        self.assertEqual(sent(large.links[0]), [(1, 2), (3, 1)])
+
+    def test_unanswered_batches_are_resent_with_their_name_and_sequences(self):
         def dies_after_one(requests):
-            yield from itertools.islice(writes_all(list(itertools.islice(requests, 3))), 1)
+            yield from itertools.islice(answers()(list(itertools.islice(requests, 3))), 1)
             raise death()
 
-        connection = ScriptedConnection(dies_after_one, writes_all)
-        futures = self.publish(connection, 3)
-        self.publisher.flush()
+        connection = ScriptedConnection(dies_after_one, answers())
+        self.assertEqual(self.publish(connection, 2001)[-1].result().offset, 2001)
 
         first, second = connection.links
-        self.assertEqual([each.result().offset for each in futures], [1, 2, 3])
-        self.assertEqual(
-            [(each.sequence, each.producer_name) for each in second.requests],
-            [(2, first.requests[0].producer_name), (3, "")],
-        )
+        self.assertEqual(sent(second), [(1001, 1000), (2001, 1)])
+        self.assertEqual([each.producer_name for each in second.requests], [first.requests[0].producer_name, ""])
         self.assertTrue(first.requests[0].producer_name)
         self.assertEqual(connection.avoided, [first])
 
     def test_a_retriable_failure_resends_from_that_record_on(self):
-        def lacks_replicas(requests):
-            list(itertools.islice(requests, 2))
-            yield failure("NOT_ENOUGH_REPLICAS")
+        connection = ScriptedConnection(answers({2: refusal("NOT_ENOUGH_REPLICAS")}), answers())
 
-        futures = self.publish(ScriptedConnection(lacks_replicas, writes_all), 2)
-        self.publisher.flush()
-
-        self.assertEqual([each.result().offset for each in futures], [1, 2])
+        self.assertEqual([each.result().offset for each in self.publish(connection, 3)], [1, 2, 3])
+        self.assertEqual(sent(connection.links[1]), [(2, 2)])
 
     def test_a_refused_record_fails_alone_and_flush_reports_it_once(self):
-        def refuses(requests):
-            for _ in requests:
-                yield failure("UNKNOWN_TOPIC")
-
-        (refused,) = self.publish(ScriptedConnection(refuses, writes_all), 1)
+        advice = "no topic; all records of orders from sequence 2 on have failed: send them again with another producer or stream"
+        connection = ScriptedConnection(answers({2: refusal("UNKNOWN_TOPIC", advice)}), answers())
+        before, refused, after = self.publish(connection, 3)
 
         self.assertRaisesRegex(LograftError, "UNKNOWN_TOPIC", self.publisher.flush)
-        self.assertEqual(refused.exception().code, "UNKNOWN_TOPIC")
-        self.assertEqual(self.publisher.publish(Message("orders", "x")).result().offset, 2)
+        self.assertEqual((before.result().offset, refused.exception().message, after.result().offset), (1, "no topic", 3))
+        self.assertEqual(self.publisher.publish("orders", encode("orders", "x")).result().offset, 4)
+        self.assertEqual(sent(connection.links[1]), [(4, 1)])
         self.publisher.flush()
+
+    def test_a_broker_without_batches_gets_single_records(self):
+        def knows_no_batches(requests):
+            next(requests)
+            raise LograftError("UNSUPPORTED_VERSION", "Method not found")
+
+        def writes_each(requests):
+            for request in requests:
+                yield log.PublishResponse(offset=request.sequence)
+
+        connection = ScriptedConnection(knows_no_batches, writes_each)
+
+        self.assertEqual([each.result().offset for each in self.publish(connection, 3)], [1, 2, 3])
+        first, second = connection.links
+        self.assertEqual(second.requests[0].producer_name, first.requests[0].producer_name)
+        self.assertFalse(second.requests[0].HasField("partition"))
+        self.assertEqual(connection.avoided, [])
 
     def test_a_record_that_runs_out_of_time_may_be_written(self):
         def dies(requests):
@@ -72,3 +105,31 @@ class PublisherTest(unittest.TestCase):
         self.publish(ScriptedConnection(dies), 1, timeout=0.0)
 
         self.assertRaisesRegex(LograftError, "OUTCOME_UNKNOWN", self.publisher.flush)
+
+    def test_futures_work_whether_they_are_first_used_before_or_after_the_response(self):
+        may_answer, called = threading.Event(), []
+
+        def waits(requests):
+            may_answer.wait()
+            yield from answers()(requests)
+
+        early, late = self.publish(ScriptedConnection(waits), 2)
+        self.addCleanup(may_answer.set)
+        early.add_done_callback(called.append)
+        self.assertEqual((early.done(), early.cancel(), called), (False, False, []))
+        may_answer.set()
+        self.publisher.flush()
+
+        self.assertEqual(called, [early])
+        self.assertEqual(concurrent.futures.wait([early, late], timeout=0).done, {early, late})
+        self.assertEqual((early.result().offset, late.result().offset), (1, 2))
+        self.assertFalse(hasattr(late, "unknown"))
+
+    def test_records_are_encoded_as_protobuf_would(self):
+        values = None, b"", "é", bytearray(127), memoryview(bytes(128)), bytes(16_384), bytes(3 << 20)
+        extras = {}, {"partition": 0}, {"headers": {"a": None, "b": "c"}, "timestamp_ms": 5, "deliver_at_ms": 1e12}
+        for value, key, extra in itertools.product(values, (None, "", "é", b"k"), extras):
+            message = Message("orders", value, key, **extra)
+            record = log.PublishOneRequest(topic="orders", partition=message.partition, record=to_wire(message))
+            record.record.SetInParent()
+            self.assertEqual(encode("orders", value, key, **extra), log.PublishBatchRequest(records=[record]).SerializeToString())

@@ -9,7 +9,7 @@ from pathlib import Path
 import lograft
 
 faulthandler.dump_traceback_later(280, exit=True)
-pool = ThreadPoolExecutor(8)
+pool = ThreadPoolExecutor(10)
 tasks = []
 
 
@@ -86,7 +86,18 @@ with lograft.connect() as cluster:
 
     tasks.append(pool.submit(worker.process, work, concurrency=4))
 
+    booked, entries = [], cluster.subscribe("python-ledger")
+    ledger = collect(entries)
+
+    def book():
+        while len(booked) < 2 or not Path("killed").exists() or left > 150:
+            pair = [len(booked), len(booked) + 1]
+            cluster.transact("python-book", [lograft.Message("python-ledger", str(n)) for n in pair], group="python-book")
+            booked.extend(pair)
+            time.sleep(0.02)
+
     count, left, has_second = 0, 200, False
+    tasks.append(booking := pool.submit(book))
     while left > 0:
         cluster.publish("python-in", str(count), key=str(count % 7), headers={"traceparent": "x" * 500})
         count += 1
@@ -101,7 +112,9 @@ with lograft.connect() as cluster:
     everything = list(range(count))
     wait(lambda: set(by_first + by_second) == set(by_alone) == set(results) == set(everything))
     wait(lambda: set(worked) == set(everything) - {2})
-    for subscription in (*members, alone, stage, outputs, worker):
+    wait(lambda: booking.done() and set(ledger) == set(booked))
+    assert ledger == booked, "a transaction was written twice"
+    for subscription in (*members, entries, alone, stage, outputs, worker):
         subscription.stop()
     for task in tasks:
         task.result()

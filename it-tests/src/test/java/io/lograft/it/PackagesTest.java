@@ -6,6 +6,7 @@ import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
 import io.lograft.client.queue.NewQueue;
+import io.lograft.it.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,20 +23,30 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The packages for Python and Node.js, each installed from its built file into an empty folder. Both write, read and work on a queue, with
- * TLS and a password, while their broker is killed. The programs in {@code src/test/packages} check what they read.
+ * TLS and a password, while their broker is killed. Both also set up and run an application of their own. The programs in {@code src/test/packages} check what they read.
  */
 @Tag("clients")
 @Tag("programs")
 class PackagesTest {
     private static final Duration WAIT = Duration.ofMinutes(5);
+    private static final List<String> FEW_PARTITIONS = List.of(
+            "offsets.topic.num.partitions=1",
+            "share.coordinator.state.topic.num.partitions=1",
+            "transaction.state.log.num.partitions=1");
 
     @RegisterExtension
     final ClusterProcesses brokers = new ClusterProcesses(3);
+
+    @RegisterExtension
+    final ClusterProcesses single = new ClusterProcesses(1);
 
     @TempDir
     Path root;
 
     private final List<Program> programs = new ArrayList<>();
+    private String interpreter;
+    private Path pythonFolder;
+    private Path nodeFolder;
 
     /** A program, which talks with the test through empty files in its folder. */
     private record Program(Path folder, Process process) {
@@ -71,10 +83,32 @@ class PackagesTest {
     }
 
     @Test
-    void writeAndReadThroughTheKillOfTheirBroker() throws Exception {
-        String interpreter = output("examples/python-with", "grpc", "google.protobuf", "pip");
-        Path pythonFolder = Files.createDirectory(root.resolve("python"));
-        Path nodeFolder = Files.createDirectory(root.resolve("node"));
+    void serveWholeApplications() throws Exception {
+        install();
+        single.start(root, FEW_PARTITIONS.toArray(String[]::new));
+
+        start(single, pythonFolder, interpreter, "whole_application.py");
+        start(single, nodeFolder, "node", "whole-application.mjs");
+
+        awaitPrograms("passed");
+    }
+
+    @Test
+    void writeToABrokerWithoutBatches() throws Exception {
+        install();
+        single.use(1, Release.of("0.3.0").classPath());
+        single.start(root);
+
+        start(single, pythonFolder, interpreter, "on_an_old_broker.py");
+        start(single, nodeFolder, "node", "on-an-old-broker.mjs");
+
+        awaitPrograms("passed");
+    }
+
+    private void install() throws Exception {
+        interpreter = output("examples/python-with", "grpc", "google.protobuf", "pip");
+        pythonFolder = Files.createDirectory(root.resolve("python"));
+        nodeFolder = Files.createDirectory(root.resolve("node"));
         String wheel = output("client/python/build", root.resolve("built").toString());
         String archive = output("client/node/build", root.resolve("built").toString());
         output(interpreter, "-m", "pip", "install", "--no-index", "--no-deps", "--target=" + pythonFolder, wheel);
@@ -86,10 +120,15 @@ class PackagesTest {
                 "--ignore-scripts",
                 "--no-audit",
                 archive);
+    }
+
+    @Test
+    void writeAndReadThroughTheKillOfTheirBroker() throws Exception {
+        install();
         Operator operator = startCluster();
 
-        Program python = start(pythonFolder, interpreter, "through_a_kill.py");
-        start(nodeFolder, "node", "through-a-kill.mjs");
+        Program python = start(brokers, pythonFolder, interpreter, "through_a_kill.py");
+        start(brokers, nodeFolder, "node", "through-a-kill.mjs");
         python.await("stalled");
         operator.sees("group explain python-steps", "is out of credit");
         operator.sees("client list", "lograft-python \\d");
@@ -101,12 +140,15 @@ class PackagesTest {
             program.tell("killed");
         }
 
+        awaitPrograms("publishing is retried", "reading is retried", "working is retried", "passed");
+    }
+
+    private void awaitPrograms(String... printed) throws InterruptedException {
         for (Program program : programs) {
             assertThat(program.process().waitFor(WAIT.toSeconds(), TimeUnit.SECONDS))
                     .as(program::output)
                     .isTrue();
-            assertThat(program.output())
-                    .contains("publishing is retried", "reading is retried", "working is retried", "passed");
+            assertThat(program.output()).contains(printed);
             assertThat(program.process().exitValue()).as(program::output).isZero();
         }
     }
@@ -117,10 +159,8 @@ class PackagesTest {
         operator.runs("security init");
         brokers.start(
                 root,
-                "security.dir=" + security,
-                "offsets.topic.num.partitions=1",
-                "share.coordinator.state.topic.num.partitions=1",
-                "transaction.state.log.num.partitions=1");
+                Stream.concat(Stream.of("security.dir=" + security), FEW_PARTITIONS.stream())
+                        .toArray(String[]::new));
         operator.runs("security user add alice --generate --out " + root.resolve("alice"));
         for (String language : List.of("python", "node")) {
             operator.runs("security grant alice read,write topic:" + language + "* --group " + language
@@ -129,6 +169,7 @@ class PackagesTest {
             operator.runs("topic create " + language + "-out -p 1 -r 3");
             operator.runs("topic create " + language + "-odd -p 1 -r 3");
         }
+        operator.runs("topic create python-ledger -p 1 -r 3");
         try (Lograft cluster = Lograft.connect(LograftOptions.of(brokers.bootstrap()), Credentials.of(security))) {
             for (String language : List.of("python", "node")) {
                 cluster.queues()
@@ -139,14 +180,15 @@ class PackagesTest {
         return operator;
     }
 
-    private Program start(Path folder, String interpreter, String script) throws IOException {
+    private Program start(ClusterProcesses cluster, Path folder, String interpreter, String script) throws IOException {
         Files.copy(Shell.ROOT.resolve("it-tests/src/test/packages").resolve(script), folder.resolve(script));
         ProcessBuilder builder = new ProcessBuilder(interpreter, script)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("output").toFile());
-        builder.environment().put("LOGRAFT_BOOTSTRAP", brokers.bootstrap());
-        builder.environment().put("LOGRAFT_SECURITY", root.resolve("alice").toString());
+        builder.environment().put("LOGRAFT_BOOTSTRAP", cluster.bootstrap());
+        Path alice = root.resolve("alice");
+        builder.environment().put("LOGRAFT_SECURITY", Files.exists(alice) ? alice.toString() : "");
         Program program = new Program(folder, builder.start());
         programs.add(program);
         return program;

@@ -1,0 +1,241 @@
+// Creates and describes topics, groups and queues, by the native services. The connected broker relays to coordinators.
+
+import { type Connection, type Link, loadProtos, type Method, Retries } from "./connection";
+import type { GroupDescription, QueueDescription, TopicDescription } from "./descriptions";
+import { known, LograftError, ofFailure } from "./errors";
+import type { AdminServiceDefinition } from "./generated/lograft/v1/AdminService";
+import type { CommandQueueRequest } from "./generated/lograft/v1/CommandQueueRequest";
+import type { CreateQueueRequest } from "./generated/lograft/v1/CreateQueueRequest";
+import type { GroupServiceDefinition } from "./generated/lograft/v1/GroupService";
+import type { MetadataServiceDefinition } from "./generated/lograft/v1/MetadataService";
+import type { QueueServiceDefinition } from "./generated/lograft/v1/QueueService";
+import type { TopicDescription__Output } from "./generated/lograft/v1/TopicDescription";
+
+const CALL_TIMEOUT_MS = 30_000;
+const RETRY_MS = 30_000;
+const COMMAND_PARTITIONS_MAX = 10_000;
+const DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+// Those of `lograft queue create`. The brokers' own defaults are those of Kafka's share groups.
+const QUEUE_DEFAULTS = {
+  "share.auto.offset.reset": "earliest",
+  "share.isolation.level": "read_committed",
+  "share.delay.enable": "true",
+  "share.delivery.count.limit": "10",
+  "share.retry.backoff.ms": "1000",
+  "share.retry.backoff.max.ms": "300000",
+};
+
+export type Settings = Readonly<Record<string, string | number | boolean>>;
+
+/** The cluster's defaults apply to what you leave out. */
+export interface TopicOptions {
+  partitions?: number;
+  replicas?: number;
+  configs?: Settings;
+  /** An existing topic stays as it is, and does not fail with TOPIC_ALREADY_EXISTS. */
+  ifAbsent?: boolean;
+}
+
+/** Creates and describes topics, groups and queues. Each call retries passing failures for 30 seconds. */
+export class Admin {
+  readonly #connection: Connection;
+
+  /** @internal */
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** True if the topic was created. */
+  async createTopic(name: string, { partitions, replicas, configs, ifAbsent }: TopicOptions = {}): Promise<boolean> {
+    if (![partitions ?? 0, replicas ?? 0].every((count) => count === (count | 0))) {
+      throw new TypeError("partitions and replicas are whole numbers");
+    }
+    const topic = { name, partitionCount: partitions, replicationFactor: replicas, configs: asText(configs) };
+    return this.#retried(async (link) => {
+      // An application that finds its topic needs no right to create it.
+      if (ifAbsent && !(await findTopics(link, [name]))[0].failure) return false;
+      const [{ failure, warning }] = (await link.call(services().admin.CreateTopics, { topics: [topic] }, CALL_TIMEOUT_MS)).results;
+      if (warning) this.#connection.warn(warning);
+      if (!failure) return true;
+      if (ofFailure(failure).code !== "TOPIC_ALREADY_EXISTS") throw ofFailure(failure);
+      if (ifAbsent) return false;
+      throw new LograftError("TOPIC_ALREADY_EXISTS", `topic '${name}' exists; pass { ifAbsent: true } to accept that`);
+    });
+  }
+
+  /** Fails with UNKNOWN_TOPIC if there is none. */
+  async describeTopic(name: string): Promise<TopicDescription> {
+    const [topic] = await this.#retried(async (link) => allGood(await findTopics(link, [name], { includeLogState: true })));
+    const partitions = topic.partitions.map(({ partition, leader, replicas, isr, logState }) => ({
+      partition,
+      leader: leader < 0 ? null : leader,
+      replicas,
+      isr,
+      startOffset: logState?.logStartOffset ?? null,
+      endOffset: logState?.highWatermark ?? null,
+    }));
+    return { name, partitions, configs: topic.configs };
+  }
+
+  /** Fails with UNKNOWN_GROUP if there is none. A group is created by its first member. */
+  describeGroup(name: string): Promise<GroupDescription> {
+    return this.#retried((link) => describeGroup(link, name));
+  }
+
+  /**
+   * Creates a queue and its dead-letter topic if the queue is absent, as `lograft queue create` does. False if it exists,
+   * and its settings then stay as they are.
+   *
+   * @param settings such as { "share.order": "key" }
+   */
+  async createQueue(name: string, topics: string | readonly string[], settings: Settings = {}): Promise<boolean> {
+    const names = [topics].flat();
+    if (names.length === 0) throw new TypeError("a queue needs at least one topic");
+    const defaultSettings = { ...QUEUE_DEFAULTS, [DEAD_LETTER_TOPIC]: `dlq.${name.replace(/[^a-zA-Z0-9._-]/gu, "_")}` };
+    const isNew = await this.#retried((link) => createQueue(link, name, { topics: names, settings: asText(settings), defaultSettings }));
+    await this.#retried(async (link) => {
+      // This fixes the first offsets. A queue without topics is one whose creation broke off.
+      const { topics: started, metadataIndex } = await findQueue(link, name);
+      if (!isNew && started.length > 0) return;
+      allGood(await command(link, { queue: name, kind: "KIND_START", metadataIndex }, allGood(await findTopics(link, names))));
+    });
+    return isNew;
+  }
+
+  /** Fails with UNKNOWN_GROUP if there is none. */
+  describeQueue(name: string): Promise<QueueDescription> {
+    return this.#retried(async (link) => {
+      const { topics, settings, members, metadataIndex } = await findQueue(link, name);
+      const reports = await command(link, { queue: name, kind: "KIND_DESCRIBE", metadataIndex }, await findTopics(link, topics));
+      return {
+        name,
+        topics,
+        settings,
+        workers: members.map(({ id, clientId, host }) => ({ id, clientId, host, partitions: [] })),
+        partitions: reports.map(({ topic, partition, ready, leased, waiting, delayed, behind, dead, failure }) => {
+          return { topic, partition, ready, leased, waiting, delayed, behind, dead, failure: failure && ofFailure(failure).message };
+        }),
+      };
+    });
+  }
+
+  async #retried<Result>(calls: (link: Link) => Promise<Result>): Promise<Result> {
+    const retries = new Retries(this.#connection.warn);
+    const deadline = performance.now() + RETRY_MS;
+    for (;;) {
+      const link = this.#connection.open();
+      try {
+        return await calls(link);
+      } catch (error) {
+        const failure = known(error);
+        if (!failure.retriable || performance.now() >= deadline) throw error;
+        if (["UNAVAILABLE", "REQUEST_TIMED_OUT"].includes(failure.code)) this.#connection.avoid(link);
+        await retries.pause("an administration call", failure);
+      } finally {
+        link.close();
+      }
+    }
+  }
+}
+
+/**
+ * 0 if there is none. Fails with BUSY while a transaction is about to change it.
+ * @internal
+ */
+export async function committedOffset(link: Link, groupId: string, topic: string, partition: number): Promise<number> {
+  const [{ topicId }] = allGood(await findTopics(link, [topic]));
+  const request = { groupId, neededTopicIds: [topicId], stablePartitions: [{ topicId, partitions: [partition] }] };
+  const { offsets } = await (await coordinator(link, groupId))(services().groups.FetchOffsets, request);
+  return offsets.find((at) => at.topicId.equals(topicId) && at.partition === partition)?.offset ?? 0;
+}
+
+let loaded: ReturnType<typeof loadProtos> | undefined;
+
+/** Most programs never need these files, so they are read at the first call. */
+function services() {
+  loaded ??= loadProtos("admin", "metadata", "group", "queue");
+  return {
+    admin: loaded["lograft.v1.AdminService"] as unknown as AdminServiceDefinition,
+    metadata: loaded["lograft.v1.MetadataService"] as unknown as MetadataServiceDefinition,
+    groups: loaded["lograft.v1.GroupService"] as unknown as GroupServiceDefinition,
+    queues: loaded["lograft.v1.QueueService"] as unknown as QueueServiceDefinition,
+  };
+}
+
+/** Returns the means to call the broker that has a group or a queue. */
+async function coordinator(link: Link, groupId: string) {
+  const found = await link.call(services().groups.FindCoordinator, { groupId }, CALL_TIMEOUT_MS);
+  return <Request, Response>(method: Method<Request, Response>, request: Request) =>
+    link.call({ ...method, path: `/relay.${found.coordinator?.brokerId}.${method.path.slice(1)}` }, request, CALL_TIMEOUT_MS);
+}
+
+function asText(settings: Settings = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)]));
+}
+
+function allGood<Item extends { failure: Parameters<typeof ofFailure>[0] | null }>(items: Item[]): Item[] {
+  for (const { failure } of items) if (failure) throw ofFailure(failure);
+  return items;
+}
+
+async function findTopics(link: Link, names: string[], options: { includeLogState?: boolean } = {}): Promise<TopicDescription__Output[]> {
+  // Without a name, the broker would describe all topics.
+  return names.length === 0 ? [] : (await link.call(services().metadata.DescribeTopics, { names, ...options }, CALL_TIMEOUT_MS)).topics;
+}
+
+async function describeGroup(link: Link, name: string): Promise<GroupDescription> {
+  const call = await coordinator(link, name);
+  const [group] = allGood((await call(services().groups.DescribeGroups, { groupIds: [name] })).groups);
+  const { offsets } = await call(services().groups.FetchOffsets, { groupId: name });
+  const listed = await link.call(services().metadata.ListTopics, {}, CALL_TIMEOUT_MS);
+  const names = new Map(listed.topics.map((topic) => [topic.topicId.toString("hex"), topic.name]));
+  // Partitions of deleted topics are left out.
+  const named = <At extends { topicId: Buffer; partition: number }>(places: At[]) =>
+    places
+      .map((at) => ({ ...at, topic: names.get(at.topicId.toString("hex")) ?? "" }))
+      .filter(({ topic }) => topic)
+      .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
+  const committed = named(offsets);
+  const read = await findTopics(link, [...new Set(committed.map(({ topic }) => topic))], { includeLogState: true });
+  const ends = new Map(read.flatMap((topic) => topic.partitions.map((at) => [`${topic.name} ${at.partition}`, at.logState?.highWatermark])));
+  return {
+    name,
+    state: group.state,
+    members: group.members.map(({ memberId, clientId, clientHost, owned }) => ({
+      id: memberId,
+      clientId,
+      host: clientHost,
+      partitions: named(owned).map(({ topic, partition }) => ({ topic, partition })),
+    })),
+    offsets: committed.map(({ topic, partition, offset }) => {
+      const end = ends.get(`${topic} ${partition}`);
+      return { topic, partition, committed: offset, lag: end === undefined ? null : Math.max(0, end - offset) };
+    }),
+  };
+}
+
+async function createQueue(link: Link, queue: string, request: CreateQueueRequest): Promise<boolean> {
+  const call = await coordinator(link, queue);
+  const checked = await call(services().queues.CreateQueue, { ...request, queue, validateOnly: true });
+  if (checked.existed) return false;
+  allGood(await findTopics(link, request.topics ?? []));
+  if (request.settings?.[DEAD_LETTER_TOPIC] !== "" && !checked.preparesDeadLetterTopic) {
+    throw new LograftError("UNSUPPORTED_VERSION", "brokers of 0.3.0 do not create the dead-letter topic; use `lograft queue create`");
+  }
+  return !(await call(services().queues.CreateQueue, { ...request, queue })).existed;
+}
+
+async function findQueue(link: Link, queue: string) {
+  return (await coordinator(link, queue))(services().queues.DescribeQueue, { queue });
+}
+
+async function command(link: Link, request: CommandQueueRequest, topics: TopicDescription__Output[]) {
+  const places = topics.flatMap(({ name, topicId, partitions }) => partitions.map(({ partition }) => ({ topic: name, topicId, partition })));
+  const all = [];
+  for (let start = 0; start < places.length; start += COMMAND_PARTITIONS_MAX) {
+    const partitions = places.slice(start, start + COMMAND_PARTITIONS_MAX);
+    const { reports } = await link.call(services().queues.CommandQueue, { ...request, partitions }, CALL_TIMEOUT_MS);
+    all.push(...reports.map((report, i) => ({ ...report, ...partitions[i] })));
+  }
+  return all;
+}

@@ -1,0 +1,252 @@
+"""The package for asyncio. Start with :func:`connect`.
+
+    async with await lograft.aio.connect("localhost:7400") as cluster:
+        await cluster.publish("orders", "two coffees", key="42")
+        async for record in cluster.subscribe("orders", group="billing"):
+            print(record.offset, record.text)
+
+The streams run on threads, as in the blocking interface, so both keep the same guarantees. No call blocks the event
+loop, and your handlers run on it.
+"""
+
+import asyncio
+import contextlib
+import functools
+import inspect
+import weakref
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator, Iterable
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any, Concatenate, ParamSpec, TypeVar
+
+from . import _admin, _cluster, _subscription, _worker
+from ._handling import Delivery, check_handler
+from ._records import Message, Published, Record
+
+__all__ = ["Admin", "Cluster", "Subscription", "Worker", "connect"]
+
+_P = ParamSpec("_P")
+_T = TypeVar("_T")
+
+
+def _connecting(blocking: Callable[_P, _cluster.Cluster]) -> "Callable[_P, Coroutine[Any, Any, Cluster]]":
+    async def connect(*arguments: _P.args, **options: _P.kwargs) -> "Cluster":
+        """Connects and signs in, with the arguments of :func:`lograft.connect`."""
+        return Cluster(await asyncio.to_thread(blocking, *arguments, **options))
+
+    return connect
+
+
+connect = _connecting(_cluster.connect)
+
+
+def _on_thread(method: Callable[Concatenate[Any, _P], _T]) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, _T]]:
+    """The same method for a class that keeps its blocking counterpart in `_blocking`. Cancelling does not undo a call."""
+
+    @functools.wraps(method)
+    async def call(self: Any, /, *arguments: _P.args, **options: _P.kwargs) -> _T:
+        return await asyncio.to_thread(lambda: method(self._blocking, *arguments, **options))
+
+    return call
+
+
+class Admin:
+    """As :class:`lograft.Admin`, with coroutines."""
+
+    def __init__(self, blocking: _admin.Admin) -> None:
+        self._blocking = blocking
+
+    create_topic = _on_thread(_admin.Admin.create_topic)
+    describe_topic = _on_thread(_admin.Admin.describe_topic)
+    describe_group = _on_thread(_admin.Admin.describe_group)
+    create_queue = _on_thread(_admin.Admin.create_queue)
+    describe_queue = _on_thread(_admin.Admin.describe_queue)
+
+
+class _Acknowledgement:
+    """Involves the event loop only if it is awaited, which most records of a fast producer never are."""
+
+    def __init__(self, future: "Future[Published]") -> None:
+        self._future = future
+
+    def __await__(self) -> Generator[Any, None, Published]:
+        return asyncio.wrap_future(self._future).__await__()
+
+
+def _sending(
+    publish: "Callable[Concatenate[Any, _P], Future[Published]]",
+) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, Awaitable[Published]]]:
+    async def send(self: "Cluster", /, *arguments: _P.args, **options: _P.kwargs) -> Awaitable[Published]:
+        """Queues a record, with the arguments of :meth:`lograft.Cluster.publish`. Waits only while the buffer is full.
+
+        Await the result to learn where the record was written, or call :meth:`flush`.
+        """
+        publisher = self._blocking._publisher
+        async with self._turn:
+            while not publisher.has_room():
+                await asyncio.to_thread(publisher.await_room)
+            return _Acknowledgement(publish(self._blocking, *arguments, **options))
+
+    return send
+
+
+def _acknowledged(
+    send: Callable[Concatenate[Any, _P], Coroutine[Any, Any, Awaitable[Published]]],
+) -> Callable[Concatenate[Any, _P], Coroutine[Any, Any, Published]]:
+    async def publish(self: "Cluster", /, *arguments: _P.args, **options: _P.kwargs) -> Published:
+        """As :meth:`send`, and waits until the record is written. Cancelling does not take a queued record back."""
+        return await (await send(self, *arguments, **options))
+
+    return publish
+
+
+def _subscribing(
+    blocking: Callable[Concatenate[Any, _P], _subscription.Subscription],
+) -> "Callable[Concatenate[Any, _P], Subscription]":
+    def subscribe(self: "Cluster", /, *arguments: _P.args, **options: _P.kwargs) -> "Subscription":
+        """Returns records for `async for`, with the arguments of :meth:`lograft.Cluster.subscribe`."""
+        subscription = Subscription(blocking(self._blocking, *arguments, **options))
+        self._subscriptions.add(subscription)
+        return subscription
+
+    return subscribe
+
+
+class Cluster:
+    """As :class:`lograft.Cluster`, for one event loop."""
+
+    def __init__(self, blocking: _cluster.Cluster) -> None:
+        self._blocking = blocking
+        self._subscriptions: weakref.WeakSet[Subscription] = weakref.WeakSet()
+        self._turn = asyncio.Lock()
+        """Keeps the order of tasks that wait for room."""
+        self.admin = Admin(blocking.admin)
+
+    async def __aenter__(self) -> "Cluster":
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close()
+
+    send = _sending(_cluster.Cluster.publish)
+    publish = _acknowledged(_sending(_cluster.Cluster.publish))
+    subscribe = _subscribing(_cluster.Cluster.subscribe)
+    flush = _on_thread(_cluster.Cluster.flush)
+    transact = _on_thread(_cluster.Cluster.transact)
+
+    def queue(self, name: str, *topics: str) -> "Worker":
+        """As :meth:`lograft.Cluster.queue`."""
+        return Worker(self._blocking.queue(name, *topics))
+
+    async def close(self) -> None:
+        """Ends the subscriptions, stops the workers, and then does what :meth:`flush` does."""
+        await asyncio.gather(*(each.close() for each in self._subscriptions))
+        await asyncio.to_thread(self._blocking.close)
+
+
+class Subscription:
+    """As :class:`lograft.Subscription`. A record whose task is cancelled is delivered again."""
+
+    def __init__(self, blocking: _subscription.Subscription) -> None:
+        self._blocking = blocking
+        # The blocking subscription belongs to one thread.
+        self._thread = ThreadPoolExecutor(1, "lograft-subscription")
+        self._closing: Future[None] | None = None
+        self._is_transforming = False
+
+    async def __aiter__(self) -> AsyncGenerator[Record, None]:
+        async with contextlib.aclosing(self.batches(1)) as batches:
+            async for batch in batches:
+                yield batch[0]
+
+    async def batches(self, max_records: int = 500) -> AsyncGenerator[list[Record], None]:
+        """Iterates over lists of records. Each step changes threads, so this is much cheaper than single records."""
+        batches = self._blocking.batches(max_records)
+        none: list[Record] = []
+        try:
+            while self._closing is None and (records := await self._call(lambda: next(batches, none))):
+                yield records
+        finally:
+            await self.close()
+
+    async def transform(
+        self,
+        transactional_id: str,
+        function: Callable[[Record], Iterable[Message] | Awaitable[Iterable[Message]]],
+        *,
+        max_records: int = 500,
+    ) -> None:
+        """As :meth:`lograft.Subscription.transform`. The function may be async."""
+        on_loop: Callable[[Record], Future[Iterable[Message]]] = _on_this_loop(function)
+        self._is_transforming = True
+        try:
+            await self._call(
+                lambda: self._blocking.transform(
+                    transactional_id, lambda record: on_loop(record).result(), max_records=max_records
+                )
+            )
+        finally:
+            self._is_transforming = False
+            await self.close()
+
+    async def commit(self) -> None:
+        """Commits now, including the current record, and waits for the broker."""
+        await self._call(self._blocking.commit)
+
+    def stop(self) -> None:
+        """Ends the loop after the current record, which is committed."""
+        self._blocking.stop()
+
+    async def close(self) -> None:
+        """Commits what was handled, and leaves the group. The end of the loop does that too."""
+        self.stop()
+        if self._is_transforming:
+            return  # Its function may be the caller, and the transformation closes when it has stopped.
+        if self._closing is None:
+            self._closing = self._thread.submit(self._blocking.close)
+            self._thread.shutdown(wait=False)
+        await asyncio.shield(asyncio.wrap_future(self._closing))
+
+    async def _call(self, step: Callable[[], _T]) -> _T:
+        if self._closing is not None:
+            raise ValueError("the subscription is closed")
+        return await asyncio.wrap_future(self._thread.submit(step))
+
+
+class Worker:
+    """As :class:`lograft.Worker`."""
+
+    def __init__(self, blocking: _worker.Worker) -> None:
+        self._blocking = blocking
+
+    async def process(self, handler: Callable[[Delivery], object], *, concurrency: int = 1, renew: bool = True) -> None:
+        """Runs the handler on this event loop. Cancelling acts as :meth:`stop`, and waits for the running handlers."""
+        check_handler(handler)
+        # The loop's own executor is too small to lend threads for good.
+        thread = ThreadPoolExecutor(1, "lograft-queue")
+        work = asyncio.wrap_future(
+            thread.submit(self._blocking.process, _on_this_loop(handler), concurrency=concurrency, renew=renew)
+        )
+        thread.shutdown(wait=False)
+        try:
+            await asyncio.shield(work)
+        except asyncio.CancelledError:
+            self.stop()
+            await work
+            raise
+
+    def stop(self) -> None:
+        """Takes no more records. :meth:`process` returns once the running handlers have ended."""
+        self._blocking.stop()
+
+
+def _on_this_loop(function: Callable[[_T], object]) -> "Callable[[_T], Future[Any]]":
+    """Lets other threads run a function, and whatever it returns to await, on the running loop."""
+    loop = asyncio.get_running_loop()
+
+    async def run(argument: _T) -> object:
+        result = function(argument)
+        while inspect.isawaitable(result):
+            result = await result
+        return result
+
+    return lambda argument: asyncio.run_coroutine_threadsafe(run(argument), loop)

@@ -1,0 +1,57 @@
+import unittest
+from unittest import mock
+
+import fakes  # noqa: F401  It silences the warnings.
+from lograft import LograftError, Message, Published
+from lograft._transactions import Transactions
+from lograft.v1 import log_service_pb2 as log
+
+MESSAGES = [Message("ledger", "x")]
+WRITTEN = log.TransactResponse(records=[log.PublishOneResponse(partition=1, offset=5)])
+DUPLICATE = log.TransactResponse(duplicate=True)
+
+
+class TransactionsTest(unittest.TestCase):
+    def scripted(self, *outcomes):
+        """Answers each Transact with the next outcome, which is a response or an error code. The group has committed 41."""
+        self.numbers, left = [], list(outcomes)
+
+        def call(method, request, response, timeout):
+            self.numbers += [each.offset for each in request.commits]
+            outcome = left.pop(0)
+            if isinstance(outcome, str):
+                raise LograftError(outcome, "scripted")
+            return outcome
+
+        for patch in mock.patch("lograft._transactions.committed_offset", return_value=41), mock.patch("time.sleep"):
+            patch.start()
+            self.addCleanup(patch.stop)
+        connection = mock.Mock()
+        connection.open().call = call
+        return Transactions(connection, 600.0)
+
+    def test_a_transaction_that_wrote_nothing_is_repeated(self):
+        transactions = self.scripted("NOT_ENOUGH_REPLICAS", WRITTEN)
+
+        self.assertEqual(transactions.write("id", MESSAGES, None), [Published("ledger", 1, 5)])
+
+    def test_without_a_group_an_unknown_outcome_is_not_repeated(self):
+        transactions = self.scripted("UNAVAILABLE", WRITTEN)
+
+        self.assertRaisesRegex(LograftError, "OUTCOME_UNKNOWN", transactions.write, "id", MESSAGES, None)
+
+    def test_with_a_group_an_unknown_outcome_is_repeated_under_its_number(self):
+        transactions = self.scripted("UNAVAILABLE", DUPLICATE, WRITTEN)
+
+        self.assertEqual(transactions.write("id", MESSAGES, "calls"), [Published("ledger", -1, None)])
+        transactions.write("id", MESSAGES, "calls")
+        self.assertEqual(self.numbers, [42, 42, 43])
+
+    def test_a_first_attempt_is_never_taken_for_written_because_its_number_is_used(self):
+        self.assertEqual(self.scripted(DUPLICATE, WRITTEN).write("id", MESSAGES, "calls")[0].offset, 5)
+        self.assertEqual(self.numbers, [42, 43])
+
+    def test_a_refusal_after_an_unknown_outcome_leaves_it_unknown(self):
+        transactions = self.scripted("UNAVAILABLE", "UNKNOWN_TOPIC")
+
+        self.assertRaisesRegex(LograftError, "OUTCOME_UNKNOWN", transactions.write, "id", MESSAGES, "calls")
