@@ -29,6 +29,7 @@
 #   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
 #   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
 #   make bench-queues     how fast workers empty a queue, beside Kafka (bench/queues.sh)
+#   make bench-clients    the CPU time of the Python and Node.js packages, beside confluent-kafka and KafkaJS (bench/clients.sh)
 #   make bench-tiering    what tiered storage costs writers and readers, and saves moves (bench/tiering.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
 #   make bench-many       10,000 partitions on one broker and on each of three (bench/many.sh says what can be set)
@@ -161,6 +162,10 @@ bench-mirror:
 .PHONY: bench-queues
 bench-queues:
 	bench/queues.sh
+
+.PHONY: bench-clients
+bench-clients:
+	bench/clients.sh
 
 .PHONY: bench-tiering
 bench-tiering:
