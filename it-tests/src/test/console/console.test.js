@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { launch } from "./browser.js";
 import { CONSOLE, MARKUP, visitor } from "./visitor.js";
 
+const FIELDS = "Fields of JSON, Avro or Protobuf";
 const REBOUND = "rebound.test";
 const browser = await launch(`--host-resolver-rules=MAP ${REBOUND} ${new URL(CONSOLE).hostname}`);
 const { page, mishaps, open, sees, row, follow, press, column, picture, submit, markupCount } = await visitor(browser);
@@ -37,6 +38,8 @@ test("cluster, a broker's disks and settings", async () => {
   await follow("Broker 2");
   await row(/broker-2\/log online/);
   await row("console.enable false --set");
+  await sees(/Lograft \S+ on Java \d+/);
+  await page.getByRole("img", { name: "Heap memory, at most" }).waitFor();
 });
 
 test("topics by page, size and name, and one topic", async () => {
@@ -47,10 +50,11 @@ test("topics by page, size and name, and one topic", async () => {
   assert.equal((await column(1)).length, 11);
   await page.getByLabel("Order").selectOption("size");
   await press("Search");
-  await row(/big ok 1 2 6 MB [\d.]+\/s [1-9]/);
+  await row(/big ok 1 2 6 MB 12 [\d.]+\/s [1-9]/);
   assert.deepEqual((await column(1)).slice(0, 3), ["big", "hostile", "orders"]);
   await follow("orders");
   await row(/^1 ok .* 0 150 /);
+  await sees("Records 300");
   await sees("Retention no limit");
   await row(/^billing 0 50 /);
   await follow("Settings");
@@ -67,16 +71,58 @@ test("records by key, text, header and time", async () => {
   ]);
 });
 
-test("a long search goes on in steps, and finds each record once", async () => {
+const orders = async () => (await column(4)).map((key) => Number(key.replace("customer-", "")));
+const downFrom = (first) => Array.from({ length: 100 }, (_, index) => first - index);
+
+test("older and newer pages have each record once", async () => {
   await search({ Text: "order" });
-  do {
-    const more = await page.getByRole("button", { name: "Load more" }).elementHandle();
-    await more.click();
-    await more.waitForElementState("hidden");
-    await sees("Searched");
-  } while (await page.getByRole("button", { name: "Load more" }).isVisible());
-  await sees("300 read, 300 shown");
-  assert.equal(new Set(await column(4)).size, 300);
+  assert.deepEqual(await orders(), downFrom(299));
+  assert.equal(await page.getByRole("link", { name: "Newer" }).count(), 0);
+  for (const [side, first] of [
+    ["Older", 199],
+    ["Older", 99],
+    ["Newer", 199],
+  ]) {
+    await follow(side);
+    await row(`customer-${first} `);
+    await sees("Searched: 100 read, 100 shown");
+    assert.deepEqual(await orders(), downFrom(first));
+    assert.equal(await page.getByRole("link", { name: "Older" }).count(), first === 99 ? 0 : 2);
+  }
+});
+
+test("records by the fields of JSON and of a schema", async () => {
+  const found = await search({ [FIELDS]: "order >= 298 and city = Zürich or order = 3" });
+  assert.deepEqual(found, ["customer-298", "customer-299", "customer-3"]);
+  await open("records?topic=formats&where=town~Ber");
+  await sees("3 read, 1 shown");
+  await row('avro 7 {town: "Bern"}');
+  await sees("The fields of 1 record could not be searched. In the last one, the value cannot be decoded");
+  await open(`records?topic=formats&where=${encodeURIComponent(MARKUP)}`);
+  await sees(`needs the name of a field at '${MARKUP}'`);
+});
+
+test("a search shows its progress, and can be stopped and continued", async () => {
+  let release = () => {};
+  const held = new Promise((resume) => {
+    release = resume;
+  });
+  // The second step is held back, and both are made narrow, so that the search is still running.
+  await page.route(/api\/records/, async (route) => {
+    const url = new URL(route.request().url());
+    if (url.searchParams.has("cursor")) await held;
+    url.searchParams.set("span", "30");
+    await route.continue({ url: url.href });
+  });
+  await open("records?topic=orders&where=order%3D0");
+  await sees(/Searching: 60 read, 0 shown. That is .*B, and 240 records are left/);
+  assert.equal(await page.getByRole("progressbar").evaluate((bar) => bar.position), 0.2);
+  await press("Stop");
+  release();
+  await sees("Stopped: 120 read");
+  await page.unrouteAll({ behavior: "wait" });
+  await press("Continue");
+  await sees("Searched: 300 read, 1 shown");
 });
 
 test("the live tail shows what is written", async () => {
@@ -224,6 +270,7 @@ test("a wrong parameter is answered with its cause", async () => {
     "broker?id=9": /UNKNOWN_BROKER/,
     "topics?page=x": /page is 'x'/,
     "records?topic=orders&partition=7": /no partition 7/,
+    "records?topic=orders&toward=up": /older or newer/,
     "records?topic=none": /UNKNOWN_TOPIC/,
     "group?group=none": /UNKNOWN_GROUP/,
     "reset-plan?group=billing&to=time": /time is ''/,
@@ -242,6 +289,14 @@ test("moves and events, by the keyboard alone", async () => {
   await page.keyboard.type("/topic orders\n");
   await sees("topic orders was created with 2 partitions of 2 replicas");
   assert.equal((await column(1)).length, 1);
+});
+
+test("a move is cancelled", async () => {
+  await open("moves");
+  await press("Cancel the move of big-0");
+  await picture("cancel-move");
+  await submit();
+  await sees("No partition is moving.");
 });
 
 test("colours follow the system until somebody chooses", async () => {

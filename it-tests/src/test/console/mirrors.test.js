@@ -5,7 +5,7 @@ import { launch } from "./browser.js";
 import { MARKUP, visitor } from "./visitor.js";
 
 const browser = await launch();
-const { page, mishaps, open, sees, row, follow, picture, markupCount } = await visitor(browser);
+const { page, mishaps, open, sees, row, follow, press, submit, picture, markupCount } = await visitor(browser);
 after(() => browser.close());
 
 test("the key 0 opens the list of mirrors", async () => {
@@ -21,6 +21,28 @@ test("a mirror shows how far each partition is copied", async () => {
   await picture("mirror");
   await follow("archive-1");
   await sees("Topic archive");
+});
+
+test("a mirror is paused, resumed, promoted and deleted", async () => {
+  await open("mirror?mirror=east");
+  await press("Delete mirror east");
+  await submit();
+  await page.getByRole("dialog").getByText("UNSAFE_CHANGE").waitFor();
+  await press("Cancel");
+  await press("Pause mirror east");
+  await submit();
+  await press("Resume mirror east");
+  await submit();
+  await sees("Mirror east is resumed.");
+  await press("Promote mirror east");
+  await page.emulateMedia({ colorScheme: "dark" });
+  await picture("promote");
+  await submit({ typed: "east" });
+  await sees("Mirror east has made 2 partitions writable.");
+  await page.reload();
+  await press("Delete mirror east");
+  await submit();
+  await sees("No mirrors.");
 });
 
 test("an unknown mirror is named as text", async () => {

@@ -1,7 +1,13 @@
 // The JSON that the classes of io.lograft.broker.console answer with, as far as the pages read it.
 
 type Paged<Row> = { rows: Row[]; total: number; page: number; pages: number };
-type Load = { sizeBytes: number; producedRecordsRate: number; producedBytesRate: number; fetchedBytesRate: number };
+type Load = {
+  sizeBytes: number;
+  recordCount: number | null;
+  producedRecordsRate: number;
+  producedBytesRate: number;
+  fetchedBytesRate: number;
+};
 type MirrorLag = { state: string; lagRecords: number | null; lagMs: number | null };
 type MirrorSummary = MirrorLag & {
   name: string;
@@ -75,7 +81,16 @@ type Client = Rates & {
   connectionCount: number;
 };
 type AccessList<Row> = Paged<Row> & { denial: Denial; isEnforced: boolean };
+/** What the headers of a dead letter say. Only a queue's letters have more than a reason. */
+type Death = { reason: string; denial: Denial } & Record<
+  "queue" | "attempts" | "topic" | "partition" | "offset",
+  string | null
+>;
+type MirrorEnding = { partitions: MirrorCopy[]; notes: string[]; groupsAtRisk: { group: string; command: string }[] };
+type BrokerProcess = Record<"version" | "javaVersion", string> &
+  Record<"uptimeMs" | "coreCount" | "heapUsedBytes" | "heapMaxBytes", number>;
 type ShownRecord = {
+  death: Death | null;
   partition: number;
   offset: number;
   timestampMs: number;
@@ -186,7 +201,19 @@ interface Answers {
     silentBrokers: number[];
     brokers: Broker[];
   };
-  broker: { directories: Directory[]; settings: Setting[] };
+  broker: Broker & {
+    absence: { reason: string; sinceMs: number | null; ageMs: number | null } | null;
+    nextSteps: string[];
+    own: { directories: Directory[]; settings: Setting[]; process: BrokerProcess | null } | null;
+    silence: string | null;
+    denial: Denial;
+  };
+  "drain-broker": { isComplete: boolean; leadershipsLeft: number };
+  "forget-broker": object;
+  "add-voter": object;
+  "remove-voter": object;
+  "make-controller": object;
+  "cancel-move": object;
   events: Paged<{ timeMs: number; kind: string; text: string }>;
   topics: Paged<Topic> & {
     silentBrokers: number[];
@@ -194,7 +221,9 @@ interface Answers {
     deleted: { name: string; id: string; partitionCount: number; deletedMs: number | null }[];
     restoreDenial: Denial;
   };
+  "topic-queues": { rows: (QueueCounts & { queue: string; workerCount: number })[]; unknownCount: number };
   topic: Paged<Partition> & {
+    recordCount: number | null;
     settings: Setting[];
     state: string;
     denials: Record<"produce" | "configure" | "grow" | "delete", Denial>;
@@ -202,10 +231,18 @@ interface Answers {
   consumers: Paged<{ group: string; memberCount: number; lag: number; lagSeconds: number }>;
   health: { troubles: string[] };
   history: { endMs: number; stepMs: number; silentBrokers: number[]; isIncomplete: boolean; series: Series[] };
-  moves: Paged<Move>;
+  moves: Paged<Move> & { denial: Denial };
   records: {
     records: ShownRecord[];
+    toward: "older" | "newer";
+    /** The places where the step began, and where it ended. */
+    origin: string;
     cursor: string;
+    span: number;
+    bytesRead: number;
+    recordsBehind: number;
+    unsearchedCount: number;
+    obstacle: string;
     recordsRead: number;
     recordsLeft: number;
     silentPartitions: number[];
@@ -230,6 +267,7 @@ interface Answers {
   queue: Paged<QueuePartition> &
     QueueCounts & {
       rules: string;
+      mayReadLetters: boolean;
       deadLetterTopic: string | null;
       settings: Record<string, string>;
       workers: { memberId: string; clientId: string; host: string; topics: string[] }[];
@@ -242,11 +280,17 @@ interface Answers {
   "configure-queue": object;
   "retry-queue": { retried: number };
   "redrive-queue": { outcome: string };
+  "redrive-letters": { outcome: string };
   "reset-queue": object;
   "delete-queue": object;
   transactions: Paged<Transaction>;
   mirrors: Paged<MirrorSummary>;
-  mirror: MirrorSummary & Paged<MirrorCopy>;
+  mirror: MirrorSummary & Paged<MirrorCopy> & { denial: Denial };
+  "pause-mirror": object;
+  "resume-mirror": object;
+  "promote-mirror": MirrorEnding;
+  "fail-over-mirror": MirrorEnding;
+  "delete-mirror": object;
   storage: Paged<StoredTopic> & {
     troubles: string[];
     brokers: BrokerStore[];

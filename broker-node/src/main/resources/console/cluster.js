@@ -1,14 +1,11 @@
-// The pages about the cluster as a whole, one broker, and events.
+// The pages about the cluster as a whole, and events.
+import { addressOf, brokerState, isDown } from "./broker.js";
 import { el, field, figures, heading, link, pager, pill, search, silence, state, table } from "./elements.js";
 import { bytes, count, rate, time } from "./format.js";
-import { LATENCY, lagTime, lastHour, RECORDS, THROUGHPUT } from "./history.js";
+import { LATENCY, lagTime, lastHour, THROUGHPUT } from "./history.js";
 import { feed, live } from "./requests.js";
-import { settings } from "./settings.js";
 
 /** @import { Page } from "./requests.js" */
-
-/** @param {Broker} one */
-const isDown = (one) => one.state === "fenced";
 
 /** @type {Page} */
 export const cluster = (params, left) => {
@@ -29,7 +26,7 @@ export const cluster = (params, left) => {
         Topics: count(answer.topicCount),
         Partitions: count(answer.partitionCount),
         "Size of one copy": bytes(answer.load.sizeBytes),
-        Records: rate(answer.load.producedRecordsRate),
+        "Write rate": rate(answer.load.producedRecordsRate),
         Written: `${bytes(answer.load.producedBytesRate)}/s`,
         Read: `${bytes(answer.load.fetchedBytesRate)}/s`,
       }),
@@ -59,9 +56,9 @@ function brokers(all) {
     all,
     {
       Broker: (one) => link(`Broker ${one.brokerId}`, "broker", { id: String(one.brokerId) }),
-      Address: (one) => el("code", {}, `${one.host.includes(":") ? `[${one.host}]` : one.host}:${one.port}`),
+      Address: (one) => el("code", {}, addressOf(one)),
       Rack: (one) => one.rack ?? "–",
-      State: (one) => state(isDown(one) ? "down" : one.state),
+      State: brokerState,
       Disks: (one) =>
         isDown(one)
           ? pill("unknown")
@@ -74,30 +71,6 @@ function brokers(all) {
     (one) => (isDown(one) ? "bad" : ""),
   );
 }
-
-/** @type {Page} */
-export const broker = (params, left) => {
-  const { failure, part } = feed("broker", params, left);
-  return [
-    heading(`Broker ${params.id}`),
-    failure,
-    lastHour({ broker: params.id }, left, THROUGHPUT, RECORDS, { ...LATENCY, title: "Commit latency" }),
-    part((answer) => [
-      el("h2", {}, "Disks"),
-      table(answer.directories, {
-        "Log directory": (one) => el("code", {}, one.path),
-        State: (one) => state(one.state),
-        "#Replicas": (one) => count(one.replicaCount),
-        "#Logs": (one) => bytes(one.sizeBytes),
-        "#Free": (one) => `${bytes(one.usableBytes)} of ${bytes(one.totalBytes)}`,
-        Used: (one) =>
-          one.totalBytes > 0 ? el("meter", { value: String(1 - one.usableBytes / one.totalBytes), high: "0.85" }) : "–",
-      }),
-      el("h2", {}, "Settings"),
-      settings(answer.settings),
-    ]),
-  ];
-};
 
 /** @type {Page} */
 export const events = (params, left) => [

@@ -60,3 +60,8 @@ export function visible(text) {
     (hidden) => `\\u${hidden.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
 }
+
+/** The order in which records are listed. @param {ShownRecord} one @param {ShownRecord} other */
+export function newestFirst(one, other) {
+  return other.timestampMs - one.timestampMs || other.offset - one.offset;
+}

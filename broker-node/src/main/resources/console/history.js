@@ -102,6 +102,34 @@ export const lagRecords = (name) => ({
   none: NO_LAG,
 });
 
+const NOT_MEASURED = "Not measured yet.";
+const NONE_IN_QUEUE = "None while the queue was in use in the last hour.";
+
+/** @param {Series} series */
+const topicOf = (series) => series.topic;
+
+/** @type {Chart[]} */
+export const OF_QUEUE = [
+  { ...lagRecords(topicOf), title: "Unfinished records", none: NONE_IN_QUEUE },
+  { ...lagTime(topicOf), title: "Age of the oldest", none: NONE_IN_QUEUE },
+  { title: "Dead records in all", lines: by("dead_records", topicOf), unit: count, none: NONE_IN_QUEUE },
+];
+
+/** @type {Chart[]} */
+export const OF_PROCESS = [
+  {
+    title: "CPU, in percent of one core",
+    lines: (all) =>
+      by(
+        "cpu_cores",
+        () => "in use",
+      )(all).map((line) => ({ ...line, values: line.values.map((cores) => cores && cores * 100) })),
+    unit: (percent) => `${count(percent)} %`,
+    none: NOT_MEASURED,
+  },
+  { title: "Heap memory", lines: by("heap_bytes", () => "in use"), unit: bytes, none: NOT_MEASURED },
+];
+
 /**
  * @param {Params} subject a topic, a group, a broker, or nothing for the cluster
  * @param {AbortSignal} left
@@ -110,6 +138,9 @@ export const lagRecords = (name) => ({
 export function lastHour({ broker, ...subject }, left, ...charts) {
   /** @param {Answers["history"]} answer */
   const show = ({ series: all, endMs, stepMs, silentBrokers, isIncomplete }) => {
+    if (silentBrokers.includes(Number(broker))) {
+      return [el("p", { class: "none" }, "There are no charts, because only the broker itself has its measurements.")];
+    }
     const series = all.filter((one) => broker === undefined || String(one.brokerId) === broker);
     const known = series.map(({ values }) => {
       const first = values.findIndex((value) => value !== null);

@@ -15,7 +15,7 @@ const menu = Object.entries(MENU).map(([text, pages], index) => ({
     "a",
     { href: `#${Object.keys(pages)[0]}` },
     text,
-    index < KEYS.length ? el("kbd", { "aria-hidden": "true" }, KEYS[index]) : "",
+    index < KEYS.length ? el("kbd", { "aria-hidden": "true" }, `key ${KEYS[index]}`) : "",
   ),
 }));
 let visit = new AbortController();

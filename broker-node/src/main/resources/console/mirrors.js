@@ -1,6 +1,8 @@
 // The pages about mirrors.
+import { actions } from "./actions.js";
 import { behind, el, field, figures, heading, link, pager, pill, search, table } from "./elements.js";
 import { count, duration } from "./format.js";
+import { mirrorActions } from "./mirror-actions.js";
 import { feed, live } from "./requests.js";
 
 /** @import { Page } from "./requests.js" */
@@ -43,6 +45,7 @@ export const mirror = (params, left) => {
     heading(
       `Mirror ${params.mirror}`,
       part((answer) => [mirrorState(answer.state)]),
+      part((answer) => [actions(...mirrorActions(answer))]),
     ),
     failure,
     part((answer) => [

@@ -1,7 +1,8 @@
 // The table of all pages. A new page is a file of its own, and a line here.
 import { acls, quotas, users } from "./access.js";
+import { broker } from "./broker.js";
 import { clients } from "./clients.js";
-import { broker, cluster, events } from "./cluster.js";
+import { cluster, events } from "./cluster.js";
 import { group, groups } from "./groups.js";
 import { mirror, mirrors } from "./mirrors.js";
 import { queue, queues } from "./queues.js";

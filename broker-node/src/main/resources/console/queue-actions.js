@@ -42,7 +42,7 @@ export const queueActions = (queue, { denials }) => [
     run: () => retry({ queue }),
   },
   {
-    label: "Redrive",
+    label: "Redrive all",
     title: `Redrive the dead letters of ${queue}`,
     denial: denials.read,
     fields: () => [el("p", {}, "Their records are offered again, to this queue alone. Each is offered once.")],
@@ -94,7 +94,10 @@ export const changeSetting = (queue, setting, value, denial) => ({
   label: "Change",
   title: `Change ${setting}`,
   denial,
-  fields: () => [field("Value", "to", { to: value }, "text")],
+  fields: () => [
+    field("Value", "to", { to: value }, "text"),
+    /\.ms$/.test(setting) ? el("p", { class: "faint" }, "Milliseconds, or with a unit: 30s, 12h, 7d.") : "",
+  ],
   run: async ({ to }) => {
     await ask("configure-queue", { queue, setting, to }, "POST");
     return `${setting} is changed.`;

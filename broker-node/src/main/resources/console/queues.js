@@ -1,14 +1,17 @@
 // The pages about queues.
 import { action, actions } from "./actions.js";
+import { newestLetters } from "./dead-letters.js";
 import { behind, el, field, figures, findings, heading, link, pager, search, table } from "./elements.js";
 import { count } from "./format.js";
+import { lastHour, OF_QUEUE } from "./history.js";
 import { changeSetting, createQueue, queueActions, retryKey } from "./queue-actions.js";
 import { feed } from "./requests.js";
+import { settingText } from "./settings.js";
 
 /** @import { Page } from "./requests.js" */
 
 /** @param {QueueCounts} counts */
-const oldest = ({ oldestAgeMs }) => behind(oldestAgeMs ? Math.round(oldestAgeMs / 1000) : null);
+export const oldest = ({ oldestAgeMs }) => behind(oldestAgeMs ? Math.round(oldestAgeMs / 1000) : null);
 
 /** @param {string} text @param {{ topic: string, partition: number }} place @param {number | null} offset */
 const toRecord = (text, { topic, partition }, offset) =>
@@ -49,6 +52,19 @@ export const queues = (params, left) => {
 /** @type {Page} */
 export const queue = (params, left) => {
   const { failure, part } = feed("queue", params, left);
+  const letters = el("div");
+  let shownTopic = "";
+  let lettersLeft = new AbortController();
+  /** The letters have a feed of their own, as they are read from their topic. @param {Answers["queue"]} answer */
+  const followLetters = ({ deadLetterTopic, mayReadLetters }) => {
+    const topic = (mayReadLetters && deadLetterTopic) || "";
+    if (topic === shownTopic) return;
+    shownTopic = topic;
+    lettersLeft.abort();
+    lettersLeft = new AbortController();
+    const signal = AbortSignal.any([left, lettersLeft.signal]);
+    letters.replaceChildren(...(topic ? newestLetters(params.queue, topic, signal) : []));
+  };
   return [
     heading(
       `Queue ${params.queue}`,
@@ -67,10 +83,14 @@ export const queue = (params, left) => {
         "Behind their key": count(answer.behind),
         Dead: count(answer.dead),
       }),
-      answer.deadLetterTopic
-        ? el("p", {}, link("Read the dead letters", "records", { topic: answer.deadLetterTopic }))
-        : "",
-      ...(answer.holdups.length === 0 ? [] : [el("h2", {}, "Unfinished records"), holdups(params.queue, answer)]),
+    ]),
+    lastHour({ group: params.queue }, left, ...OF_QUEUE),
+    part((answer) => {
+      followLetters(answer);
+      return answer.holdups.length === 0 ? [] : [el("h2", {}, "Unfinished records"), holdups(params.queue, answer)];
+    }),
+    letters,
+    part((answer) => [
       el("h2", {}, "Partitions"),
       partitions(answer.rows),
       pager(answer, "queue", params),
@@ -83,8 +103,8 @@ export const queue = (params, left) => {
       }),
       el("h2", {}, "Settings"),
       table(Object.entries(answer.settings), {
-        Setting: ([name]) => name,
-        Value: ([, value]) => value || "–",
+        Setting: ([name]) => el("code", { class: "setting" }, name),
+        Value: ([name, value]) => el("span", { title: value }, settingText({ name, value })),
         "#": ([name, value]) => action(changeSetting(params.queue, name, value, answer.denials.configure)),
       }),
     ]),

@@ -1,4 +1,5 @@
 // One record: a line in the list, and all of it after a click.
+import { deathLine } from "./dead-letters.js";
 import { DECODERS, read, readHeader, shortfall } from "./decoders.js";
 import { button, choice, el, link } from "./elements.js";
 import { copy, inFull, jsonLine } from "./export.js";
@@ -30,14 +31,15 @@ export function recordRows(record, params) {
     el("td", {}, inLine(read(record.value, params.valueAs))),
     el("td", { class: "number faint" }, record.headerCount || ""),
   );
-  const rows = el("tbody", {}, summary);
+  const across = { colspan: String(COLUMNS.length) };
+  const death = record.death ? el("tr", { class: "death" }, el("td", across, deathLine(record, record.death))) : "";
+  const rows = el("tbody", {}, summary, death);
   summary.addEventListener("click", () => {
     if (getSelection()?.type === "Range" && summary.contains(getSelection()?.anchorNode ?? null)) return;
     const isOpen = opener.ariaExpanded === "true";
     opener.ariaExpanded = String(!isOpen);
     if (isOpen) rows.lastChild?.remove();
-    else
-      rows.append(el("tr", { class: "opened" }, el("td", { colspan: String(COLUMNS.length) }, opened(record, params))));
+    else rows.append(el("tr", { class: "opened" }, el("td", across, opened(record, params))));
   });
   return rows;
 }

@@ -7,7 +7,7 @@ import { duration } from "./format.js";
 const LONG_MAX = "9223372036854775807";
 const MS_BY_SUFFIX = new Map(Object.entries({ ms: 1, seconds: 1000, minutes: 60_000, hours: 3_600_000 }));
 
-/** The value as people say it; empty if it has no unit. @param {Setting} setting */
+/** The value as people say it; empty if it has no unit. @param {Pick<Setting, "name" | "value">} setting */
 function inUnits({ name, value }) {
   if (value === LONG_MAX || (value === "-1" && /retention\.(ms|bytes|minutes|hours)$/.test(name))) return "no limit";
   if (value === "-2" && name.includes("local.retention.")) return `same as ${name.replace("local.", "")}`;
@@ -21,7 +21,7 @@ function inUnits({ name, value }) {
   return name.endsWith("per.second") ? `${size}/s` : size;
 }
 
-/** @param {Setting} setting */
+/** @param {Pick<Setting, "name" | "value">} setting */
 export function settingText(setting) {
   return inUnits(setting) || setting.value || "–";
 }
@@ -33,8 +33,8 @@ export function settings(all, change) {
   return table(
     all.toSorted((one, other) => Number(isDefault(one)) - Number(isDefault(other))),
     {
-      Setting: (one) => el("code", {}, one.name),
-      Value: (one) => el(isDefault(one) ? "span" : "b", { title: one.value }, settingText(one)),
+      Setting: (one) => el("code", { class: "setting" }, one.name),
+      Value: (one) => el(isDefault(one) ? "span" : "b", { class: "value", title: one.value }, settingText(one)),
       Source: (one) => el("span", { class: isDefault(one) ? "faint" : "" }, one.source),
       ...(change ? { "#": change } : {}),
     },

@@ -1,8 +1,9 @@
 // The pages about one topic: its traffic, consumers and partitions, and its settings.
 import { actions } from "./actions.js";
 import { behind, el, findings, heading, link, pager, state, table, tabs } from "./elements.js";
-import { bytes, count } from "./format.js";
+import { amount, bytes, count } from "./format.js";
 import { lagTime, lastHour, RECORDS, THROUGHPUT } from "./history.js";
+import { oldest } from "./queues.js";
 import { feed, live } from "./requests.js";
 import { settings, settingText } from "./settings.js";
 import { tiers } from "./tiers.js";
@@ -12,6 +13,7 @@ import { openTransaction } from "./transactions.js";
 /** @import { Params } from "./elements.js" */
 /** @import { Page } from "./requests.js" */
 
+const QUEUES_MS = 10_000;
 const TABS = { topic: "Overview", records: "Records", "topic-settings": "Settings" };
 
 /**
@@ -49,6 +51,7 @@ export const topic = (params, left) => {
     ),
     el("h2", {}, "Consumers"),
     live("consumers", { topic: params.topic }, left, consumers),
+    live("topic-queues", { topic: params.topic }, left, queues, QUEUES_MS),
     part((answer) => [
       el("h2", {}, "Partitions"),
       partitions(params.topic, answer.rows),
@@ -59,7 +62,7 @@ export const topic = (params, left) => {
 };
 
 /** The settings that people ask about first. @param {Answers["topic"]} answer */
-function summary({ settings: all, total, rows }) {
+function summary({ settings: all, total, rows, recordCount }) {
   const names = {
     "min.insync.replicas": "Minimum in sync",
     "cleanup.policy": "Cleanup",
@@ -69,7 +72,14 @@ function summary({ settings: all, total, rows }) {
   const known = Object.entries(names).flatMap(([name, label]) =>
     all.filter((one) => one.name === name).map((one) => [label, settingText(one)]),
   );
-  const facts = [["Partitions", count(total)], ["Replicas", count(rows[0].replicas.length)], ...known];
+  const isCompacted = all.some(({ name, value }) => name === "cleanup.policy" && value.includes("compact"));
+  const records = `${isCompacted && recordCount ? "at most " : ""}${count(recordCount)}`;
+  const facts = [
+    ["Records", records],
+    ["Partitions", count(total)],
+    ["Replicas", count(rows[0].replicas.length)],
+    ...known,
+  ];
   return el("p", { class: "facts" }, ...facts.map(([label, text]) => el("span", {}, `${label} `, el("b", {}, text))));
 }
 
@@ -88,6 +98,24 @@ function consumers({ rows, total }) {
     ),
     total > rows.length
       ? el("p", { class: "faint" }, `${count(total - rows.length)} more groups are less behind.`)
+      : "",
+  ];
+}
+
+/** @param {Answers["topic-queues"]} answer */
+function queues({ rows, unknownCount }) {
+  return [
+    rows.length === 0
+      ? ""
+      : table(rows, {
+          Queue: (one) => link(one.queue, "queue", { queue: one.queue }),
+          "#Workers": (one) => count(one.workerCount),
+          "#Unfinished": (one) => count(one.lag),
+          "#Dead": (one) => count(one.dead),
+          "#Oldest": oldest,
+        }),
+    unknownCount > 0
+      ? el("p", { class: "faint" }, `The topics of ${amount(unknownCount, "more queue")} are not known here.`)
       : "",
   ];
 }

@@ -1,5 +1,6 @@
 // The list of topics, and the moves of partitions.
 import { action, actions } from "./actions.js";
+import { cancelMove } from "./broker-actions.js";
 import { choice, el, field, heading, link, pager, search, silence, state, table } from "./elements.js";
 import { bytes, count, rate, time } from "./format.js";
 import { feed, live } from "./requests.js";
@@ -7,7 +8,14 @@ import { createTopic, restoreTopic } from "./topic-actions.js";
 
 /** @import { Page } from "./requests.js" */
 
-const ORDERS = { "": "name", size: "size", written: "bytes written", read: "bytes read", trouble: "problems first" };
+const ORDERS = {
+  "": "name",
+  size: "size",
+  records: "records",
+  written: "bytes written",
+  read: "bytes read",
+  trouble: "problems first",
+};
 
 /** @type {Page} */
 export const topics = (params, left) => {
@@ -30,10 +38,11 @@ export const topics = (params, left) => {
           "#Partitions": (one) => count(one.partitionCount),
           "#Replicas": (one) => one.replicationFactor,
           "#Size": (one) => bytes(one.load.sizeBytes),
-          "#Records": (one) => rate(one.load.producedRecordsRate),
+          "#Records": (one) => (one.state === "offline" ? "–" : count(one.load.recordCount)),
+          "#Write rate": (one) => rate(one.load.producedRecordsRate),
           "#Written": (one) => `${bytes(one.load.producedBytesRate)}/s`,
           "#Read": (one) => `${bytes(one.load.fetchedBytesRate)}/s`,
-          "#": (one) => link("Records", "records", { topic: one.name }),
+          "#": (one) => link("Browse", "records", { topic: one.name }),
         },
         params.filter ? "No topic matches the filter." : "No topics yet.",
       ),
@@ -75,6 +84,7 @@ export const moves = (params, left) => [
         To: (one) => one.targetReplicas.join(", "),
         Progress: (one) => el("div", {}, ...one.joining.map(progress)),
         "#Limit": (one) => (one.throttleBytesPerSecond > 0 ? `${bytes(one.throttleBytesPerSecond)}/s` : "none"),
+        "#": (one) => action(cancelMove(one, answer.denial)),
       },
       "No partition is moving.",
     ),

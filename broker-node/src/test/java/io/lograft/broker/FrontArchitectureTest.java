@@ -518,7 +518,9 @@ final class FrontArchitectureTest {
             "io.lograft.client",
             "io.lograft.client.group",
             "io.lograft.client.queue",
+            "io.lograft.client.reassign",
             "io.lograft.client.storage",
+            "com.google.gson.stream",
             METADATA,
             RECORD,
             LOGGER);

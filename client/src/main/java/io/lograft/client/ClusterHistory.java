@@ -32,9 +32,10 @@ public record ClusterHistory(
      * }</pre>
      *
      * @param measure {@code produced_records}, {@code produced_bytes} or {@code fetched_bytes} per second; {@code
-     *     commit_ms_p50}, {@code commit_ms_p99}, {@code lag_records} or {@code lag_seconds}
+     *     commit_ms_p50}, {@code commit_ms_p99}, {@code lag_records}, {@code lag_seconds}, {@code dead_records} of a queue, {@code
+     *     cpu_cores} in use, or {@code heap_bytes}
      * @param topic empty for the total of the broker
-     * @param groupId empty for all but lag
+     * @param groupId the group or queue; empty for all but lag and dead records
      * @param values the oldest first; NaN where nothing was measured
      */
     public record Series(String measure, int brokerId, String topic, String groupId, List<Float> values) {}

@@ -45,19 +45,45 @@ public final class Operations {
      */
     public record Event(long index, Instant time, String kind, String text) {}
 
-    /** Size of the leader's log, and rates per second over about the last 15 seconds. */
-    public record Load(long sizeBytes, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {
+    /**
+     * Size of the leader's log, and rates per second over about the last 15 seconds.
+     *
+     * @param offsetCount from the log start to the high watermark. Compaction and transactions leave some offsets without
+     *     a record. -1 from a broker before 0.4.0
+     */
+    public record Load(
+            long sizeBytes,
+            double producedRecordsRate,
+            double producedBytesRate,
+            double fetchedBytesRate,
+            long offsetCount) {
         /** The load of an empty, unused partition. */
         public static final Load NONE = new Load(0, 0, 0, 0);
+
+        /** Without offsets. */
+        public Load(long sizeBytes, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {
+            this(sizeBytes, producedRecordsRate, producedBytesRate, fetchedBytesRate, 0);
+        }
 
         public Load plus(Load other) {
             return new Load(
                     sizeBytes + other.sizeBytes,
                     producedRecordsRate + other.producedRecordsRate,
                     producedBytesRate + other.producedBytesRate,
-                    fetchedBytesRate + other.fetchedBytesRate);
+                    fetchedBytesRate + other.fetchedBytesRate,
+                    offsetCount < 0 || other.offsetCount < 0 ? -1 : offsetCount + other.offsetCount);
         }
     }
+
+    /** The process of a live broker. {@code coreCount} is how many cores it may use. */
+    public record RunningBroker(
+            int brokerId,
+            String version,
+            String javaVersion,
+            Instant started,
+            int coreCount,
+            long heapUsedBytes,
+            long heapMaxBytes) {}
 
     /**
      * The load of all partitions that have a leader.
@@ -119,9 +145,26 @@ public final class Operations {
                             load.getSizeBytes(),
                             load.getProducedRecordsRate(),
                             load.getProducedBytesRate(),
-                            load.getFetchedBytesRate()));
+                            load.getFetchedBytesRate(),
+                            load.hasOffsetCount() ? load.getOffsetCount() : -1));
         }
         return new ClusterLoad(partitions, List.copyOf(reply.getSilentBrokersList()));
+    }
+
+    /** The brokers that answer in time, but for those before 0.4.0. Empty if you may not describe the cluster. */
+    public List<RunningBroker> runningBrokers() {
+        DescribeLoadRequest request =
+                DescribeLoadRequest.newBuilder().setProcessesOnly(true).build();
+        return calls.ask(OperationsServiceGrpc.getDescribeLoadMethod(), request).getProcessesList().stream()
+                .map(one -> new RunningBroker(
+                        one.getBrokerId(),
+                        one.getVersion(),
+                        one.getJavaVersion(),
+                        Instant.ofEpochMilli(one.getStartedMs()),
+                        one.getCoreCount(),
+                        one.getHeapUsedBytes(),
+                        one.getHeapMaxBytes()))
+                .toList();
     }
 
     /**

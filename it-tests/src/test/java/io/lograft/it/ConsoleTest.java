@@ -90,7 +90,6 @@ class ConsoleTest {
         }
         operator.runs("mirror create east --from " + mirrored.kafkaBootstrap());
         passes(node, "mirrors.test.js");
-        operator.runs("mirror promote east");
         mirrored.kill(mirrored.ids());
     }
 

@@ -184,6 +184,7 @@ class QueueCommandsTest {
                         .orFail())
                 .isEqualTo("1 1 bad\n");
         assertThat(operator.runs("queue redrive mail")).isEqualTo("there are no new dead letters\n");
+        assertThat(operator.runs("queue redrive mail --letter 0@0")).isEqualTo("1 dead letter was redriven before\n");
     }
 
     private void aDelayedRecordComesAfterItsTime() {

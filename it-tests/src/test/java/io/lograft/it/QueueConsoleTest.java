@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes a queue with a stuck key and a dead record for src/test/console/queues.test.js, and runs that. */
+/** Makes a queue with a stuck key and three dead records for src/test/console/queues.test.js, and runs that. */
 @Tag("console")
 @Tag("chromium")
 class QueueConsoleTest {
@@ -49,7 +49,7 @@ class QueueConsoleTest {
         try (Lograft cluster = Lograft.connect(LograftOptions.of(brokers.bootstrap()), Credentials.of(files))) {
             fail(cluster);
         }
-        admin.sees("queue list", "billing +orders +key +0 +3 +1 ");
+        admin.sees("queue list", "billing +orders +key +0 +3 +3 ");
 
         assertThat(node.with("CONSOLE", "https://" + brokers.httpAddress(1))
                         .with("USERS", files + "/users")
@@ -61,17 +61,18 @@ class QueueConsoleTest {
 
     private static void fail(Lograft cluster) {
         Producer producer = cluster.producer();
-        List.of(MARKUP, MARKUP, MARKUP, "bad").forEach(key -> producer.send(ProducerRecord.of("orders", key, "")));
+        List.of(MARKUP, MARKUP, MARKUP, "bad-1", "bad-2", "bad-3")
+                .forEach(key -> producer.send(ProducerRecord.of("orders", key, "")));
         producer.flush();
         try (QueueConsumer worker = cluster.queue("billing").subscribe()) {
-            Eventually.holds(Operator.WAIT, "both keys have failed", () -> {
+            Eventually.holds(Operator.WAIT, "all keys have failed", () -> {
                 worker.receive(Duration.ofMillis(200))
-                        .forEach(delivery -> (delivery.record().keyText().equals("bad")
-                                        ? delivery.reject("no such customer")
+                        .forEach(delivery -> (delivery.record().keyText().startsWith("bad")
+                                        ? delivery.reject("no such customer " + MARKUP)
                                         : delivery.retry(MARKUP))
                                 .join());
                 var progress = cluster.queues().describe("billing").partitions().getFirst();
-                return progress.waiting() == 1 && progress.dead() == 1;
+                return progress.waiting() == 1 && progress.dead() == 3;
             });
         }
     }

@@ -43,6 +43,7 @@ import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.host.DirectoryAdmin;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.monitoring.OwnProcess;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
@@ -147,8 +148,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /** The version of this build. */
     public static String version() {
-        String version = BrokerNode.class.getPackage().getImplementationVersion();
-        return version == null ? "development" : version;
+        return OwnProcess.version();
     }
 
     private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {

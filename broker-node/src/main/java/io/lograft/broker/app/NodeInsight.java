@@ -24,6 +24,7 @@ import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.GroupLags;
 import io.lograft.broker.monitoring.HistoryRecorder;
 import io.lograft.broker.monitoring.Journal;
+import io.lograft.broker.monitoring.OwnProcess;
 import io.lograft.broker.monitoring.TopicTraffic;
 import io.lograft.broker.monitoring.TransactionBacklog;
 import io.lograft.broker.monitoring.UnreachableLeaders;
@@ -158,6 +159,17 @@ final class NodeInsight implements AutoCloseable {
         ClusterImage image = parts.session().image();
         history.recordTraffic(wallMs, traffic.sums(image));
         history.recordLatency(wallMs, metrics.commitMs(0.5), metrics.commitMs(0.99));
+        history.recordProcess(wallMs, OwnProcess.cpuTime(), OwnProcess.heapUsedBytes());
+        history.recordQueues(
+                wallMs,
+                queues.samples().join().stream()
+                        .map(one -> new HistoryRecorder.QueueBacklog(
+                                one.queue(),
+                                one.partition().topic(),
+                                one.status().lag(),
+                                one.status().oldestAgeMs(),
+                                one.status().dead()))
+                        .toList());
         history.recordLags(wallMs, GroupLags.of(standings(), image, leaders));
     }
 

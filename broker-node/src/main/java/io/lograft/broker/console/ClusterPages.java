@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** The JSON of the pages about the cluster as a whole, a broker, and events. */
+/** The JSON of the pages about the cluster as a whole, and events. */
 record ClusterPages(Admin admin, Query query) {
     ClusterPages(Visit visit) {
         this(visit.admin(), visit.query());
@@ -37,21 +37,6 @@ record ClusterPages(Admin admin, Query query) {
     /** For the mark that every page has. */
     Map<String, Object> health() {
         return Json.object("troubles", HealthReport.ask(admin).troubles(Instant.now()));
-    }
-
-    Map<String, Object> broker() {
-        int id = Math.clamp(query.number("id"), -1, Integer.MAX_VALUE);
-        List<Operations.Setting> settings = admin.operations().brokerSettings(id);
-        List<Map<String, Object>> directories = admin.describeLogDirectories(id).directories().stream()
-                .map(directory -> Json.object(
-                        "path", directory.path(),
-                        "state", directory.state(),
-                        "replicaCount", directory.replicaCount(),
-                        "sizeBytes", directory.sizeBytes(),
-                        "usableBytes", directory.usableBytes(),
-                        "totalBytes", directory.totalBytes()))
-                .toList();
-        return Json.object("directories", directories, "settings", ClusterJson.settings(settings));
     }
 
     Map<String, Object> events() {

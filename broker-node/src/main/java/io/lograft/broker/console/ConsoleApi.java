@@ -14,9 +14,15 @@ final class ConsoleApi {
     ConsoleApi() {
         views.put("cluster", visit -> new ClusterPages(visit).cluster());
         views.put("health", visit -> new ClusterPages(visit).health());
-        views.put("broker", visit -> new ClusterPages(visit).broker());
+        views.put("broker", visit -> new BrokerPages(visit).broker());
         views.put("events", visit -> new ClusterPages(visit).events());
         views.put("history", visit -> new HistoryPages(visit).history());
+        changes.put("drain-broker", visit -> new ClusterActions(visit).drain());
+        changes.put("forget-broker", visit -> new ClusterActions(visit).forget());
+        changes.put("add-voter", visit -> new ClusterActions(visit).addVoter());
+        changes.put("remove-voter", visit -> new ClusterActions(visit).removeVoter());
+        changes.put("make-controller", visit -> new ClusterActions(visit).makeController());
+        changes.put("cancel-move", visit -> new ClusterActions(visit).cancelMove());
 
         views.put("topics", visit -> new TopicPages(visit).topics());
         views.put("topic", visit -> new TopicPages(visit).topic());
@@ -39,11 +45,13 @@ final class ConsoleApi {
 
         views.put("queues", visit -> new QueuePages(visit).list());
         views.put("queue", visit -> new QueuePages(visit).queue());
+        views.put("topic-queues", visit -> new QueuePages(visit).ofTopic());
         views.put("queue-reset-plan", visit -> new QueueActions(visit).resetPlan());
         changes.put("create-queue", visit -> new QueueActions(visit).create());
         changes.put("configure-queue", visit -> new QueueActions(visit).configure());
         changes.put("retry-queue", visit -> new QueueActions(visit).retry());
         changes.put("redrive-queue", visit -> new QueueActions(visit).redrive());
+        changes.put("redrive-letters", visit -> new QueueActions(visit).redriveChosen());
         changes.put("reset-queue", visit -> new QueueActions(visit).reset());
         changes.put("delete-queue", visit -> new QueueActions(visit).delete());
 
@@ -51,6 +59,11 @@ final class ConsoleApi {
 
         views.put("mirrors", visit -> new MirrorPages(visit).list());
         views.put("mirror", visit -> new MirrorPages(visit).mirror());
+        changes.put("pause-mirror", visit -> new MirrorActions(visit).pause());
+        changes.put("resume-mirror", visit -> new MirrorActions(visit).resume());
+        changes.put("promote-mirror", visit -> new MirrorActions(visit).promote());
+        changes.put("fail-over-mirror", visit -> new MirrorActions(visit).failOver());
+        changes.put("delete-mirror", visit -> new MirrorActions(visit).delete());
 
         views.put("storage", visit -> new StoragePages(visit).status());
         changes.put("check-storage", visit -> new StoragePages(visit).check());

@@ -151,7 +151,7 @@ public final class ConsoleHandler implements AutoCloseable {
 
     private Object search(Visit visit) {
         try (ReadBudget.Reading memory = reading.open(Tenant.of(visit.caller().identity()))) {
-            return new RecordScan(visit.cluster(), visit.query(), memory, decoder).run();
+            return new RecordScan(visit, memory, decoder).run();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.lograft.broker.console;
 
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
 import io.lograft.broker.report.MirrorJson;
 import io.lograft.client.MirrorDescription;
 import java.util.Comparator;
@@ -23,6 +25,7 @@ record MirrorPages(Visit visit) {
                 .toList();
         Map<String, Object> json = MirrorJson.summary(mirror);
         json.putAll(visit.query().page(shown, MirrorJson::of));
+        json.put("denial", visit.denial(Operation.ALTER, Resource.CLUSTER));
         return json;
     }
 }

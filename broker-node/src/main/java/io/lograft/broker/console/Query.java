@@ -48,6 +48,15 @@ record Query(Map<String, String> values) {
         return text(name).isEmpty() ? otherwise : (int) count;
     }
 
+    /** The number of a broker or a partition. */
+    int id(String name) {
+        long id = number(name);
+        if (id < 0 || id > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(name + " is " + id + ", not between 0 and " + Integer.MAX_VALUE);
+        }
+        return (int) id;
+    }
+
     /** Lines such as {@code name=value}. Empty lines are ignored. */
     List<Map.Entry<String, String>> pairs(String name) {
         return text(name)

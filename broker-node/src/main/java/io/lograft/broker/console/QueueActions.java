@@ -12,7 +12,11 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The changes of queues. */
 record QueueActions(Queues queues, String queue, Query query) {
@@ -55,6 +59,18 @@ record QueueActions(Queues queues, String queue, Query query) {
 
     Map<String, Object> redrive() {
         return Json.object("outcome", QueueWords.redriven(queues.redrive(queue)));
+    }
+
+    /** A letter may have been copied to another topic, where its offset would name a different letter. */
+    Map<String, Object> redriveChosen() {
+        Set<Queues.LetterId> letters = Stream.of(query.required("letters").split(",", -1))
+                .map(QueueWords::letter)
+                .collect(Collectors.toSet());
+        String topic = query.required("topic");
+        if (!QueueWords.deadLetterTopic(queues.describe(queue)).equals(Optional.of(topic))) {
+            throw new IllegalArgumentException("'" + topic + "' is not the dead-letter topic of queue '" + queue + "'");
+        }
+        return Json.object("outcome", QueueWords.redriven(queues.redrive(queue, letters), letters.size()));
     }
 
     /** The planned offsets, and the argument with which {@link #reset} goes to exactly those. */

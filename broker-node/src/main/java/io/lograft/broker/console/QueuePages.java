@@ -8,14 +8,18 @@ import io.lograft.broker.report.QueueFindings;
 import io.lograft.broker.report.QueueHoldup;
 import io.lograft.broker.report.QueueJson;
 import io.lograft.broker.report.QueueWords;
+import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.Queues;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** The JSON of the pages about queues. */
 record QueuePages(Visit visit) {
+    /** Only a queue's description names its topics, and each costs a question to its coordinator and leaders. */
+    private static final int SEARCHED_MAX = 100;
 
     /** Only the queues of one page are described. */
     Map<String, Object> list() {
@@ -26,6 +30,26 @@ record QueuePages(Visit visit) {
         Map<String, Object> page = visit.query().page(listed, queue -> QueueJson.listed(queues, queue));
         page.put("denial", visit.denial());
         return page;
+    }
+
+    /** The queues that read a topic, with their backlog in it. */
+    Map<String, Object> ofTopic() {
+        String topic = visit.query().required("topic");
+        Queues queues = visit.cluster().queues();
+        List<GroupListing> all = queues.list();
+        List<Map<String, Object>> rows = new ArrayList<>();
+        int unknownCount = Math.max(0, all.size() - SEARCHED_MAX);
+        for (GroupListing listed : all.subList(0, all.size() - unknownCount)) {
+            try {
+                QueueDescription queue = queues.describe(listed.groupId());
+                if (queue.topics().contains(topic)) {
+                    rows.add(QueueJson.inTopic(queue, topic));
+                }
+            } catch (LograftException unknown) {
+                unknownCount++;
+            }
+        }
+        return Json.object("rows", rows, "unknownCount", unknownCount);
     }
 
     Map<String, Object> queue() {
@@ -43,6 +67,11 @@ record QueuePages(Visit visit) {
                 QueueHoldup.worst(queue).stream()
                         .map(holdup -> holdup(holdup, nowMs))
                         .toList());
+        page.put(
+                "mayReadLetters",
+                QueueWords.deadLetterTopic(queue)
+                        .filter(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)))
+                        .isPresent());
         Resource resource = Resource.group(queue.name());
         page.put(
                 "denials",

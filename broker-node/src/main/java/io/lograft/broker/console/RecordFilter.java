@@ -14,15 +14,13 @@ import java.nio.charset.StandardCharsets;
  * @param sinceMs timestamps from this one up to {@code untilMs}, both included
  */
 record RecordFilter(String key, String text, String header, long sinceMs, long untilMs) {
-    static final RecordFilter ALL = new RecordFilter("", "", "", Long.MIN_VALUE, Long.MAX_VALUE);
-
     static RecordFilter of(Query query) {
         return new RecordFilter(
                 query.text("key"),
                 query.text("text"),
                 query.text("header"),
-                query.number("since", ALL.sinceMs),
-                query.number("until", ALL.untilMs));
+                query.number("since", Long.MIN_VALUE),
+                query.number("until", Long.MAX_VALUE));
     }
 
     boolean admits(ConsumerRecord record) {

@@ -1,12 +1,12 @@
 package io.lograft.broker.console;
 
+import io.lograft.broker.console.ScanWindows.Direction;
+import io.lograft.broker.console.ScanWindows.Range;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.ConsumerRecord;
-import io.lograft.client.LastRecords;
-import io.lograft.client.Lograft;
 import io.lograft.client.OffsetAndTimestamp;
 import io.lograft.client.OffsetReset;
 import io.lograft.client.ReadMemory;
@@ -14,19 +14,17 @@ import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One step of a search through a topic, up to a number of hits, bytes or seconds. The answer has a cursor from which
- * the next step goes on, so the broker keeps nothing between steps; the live tail is the same, asked again and again.
- * For one thread, once.
+ * One step of a search through a topic, towards older or newer records, up to a number of hits, bytes or seconds. The
+ * answer has a cursor from which the next step goes on, so the broker keeps nothing between steps; the live tail is the
+ * same, asked again and again. For one thread, once.
  */
 final class RecordScan {
     private static final int HITS_MAX = 100;
@@ -41,145 +39,208 @@ final class RecordScan {
             .pollRecordsMax(1)
             .build();
 
-    private final Lograft cluster;
+    private final Visit visit;
     private final Query query;
+    private final String topic;
     private final ReadMemory memory;
     private final RecordDecoder decoder;
     private final RecordFilter filter;
+    private final FieldFilter fields;
+    private final Direction direction;
     /** The page asks for one record, with as much of it as can be shown. */
     private final boolean isAlone;
 
-    private final Map<TopicPartition, TopicDescription.Log> logs = new TreeMap<>();
-    private final Map<TopicPartition, Long> next = new TreeMap<>();
-    private final List<Map<String, Object>> hits = new ArrayList<>();
     private long recordsRead;
     private long bytesRead;
+    private long firstRecordNs;
+    private long unsearchedCount;
+    private String obstacle = "";
 
-    RecordScan(Lograft cluster, Query query, ReadMemory memory, RecordDecoder decoder) {
-        this.decoder = decoder;
+    RecordScan(Visit visit, ReadMemory memory, RecordDecoder decoder) {
+        this.visit = visit;
+        this.query = visit.query();
+        this.topic = query.text("topic");
         this.memory = memory;
-        this.cluster = cluster;
-        this.query = query;
+        this.decoder = decoder;
         this.filter = RecordFilter.of(query);
+        this.fields = FieldFilter.parse(query.text("where"));
+        this.direction = switch (query.text("toward")) {
+            case "older" -> Direction.OLDER;
+            case "newer" -> Direction.NEWER;
+            case "" ->
+                query.text("from").isEmpty() && query.text("since").isEmpty() ? Direction.OLDER : Direction.NEWER;
+            default -> throw new IllegalArgumentException("toward must be older or newer");
+        };
         this.isAlone = query.text("alone").equals("true");
     }
 
     Map<String, Object> run() {
-        TopicDescription topic = cluster.admin().describeTopic(query.text("topic"));
-        long only = query.number("partition", -1);
-        if (only >= topic.partitions().size()) {
-            throw new IllegalArgumentException("topic " + topic.name() + " has no partition " + only);
-        }
         List<Integer> silent = new ArrayList<>();
-        topic.partitions().stream()
+        Map<Integer, TopicDescription.Log> logs = logs(silent);
+        try (Consumer consumer = visit.cluster().consumerWithin(memory, Optional.empty(), READING)) {
+            Map<Integer, Range> before = ranges(logs, consumer);
+            int wanted = isAlone ? 1 : Math.min(HITS_MAX, query.count("wanted", HITS_MAX));
+            ScanWindows<Map<String, Object>> windows =
+                    new ScanWindows<>(direction, before, wanted, query.number("span", 0));
+            read(consumer, windows);
+            Map<Integer, Range> after = windows.after();
+            Direction back = direction == Direction.OLDER ? Direction.NEWER : Direction.OLDER;
+            return Json.object(
+                    "records",
+                    windows.hits(),
+                    "toward",
+                    direction == Direction.OLDER ? "older" : "newer",
+                    "origin",
+                    cursor(before),
+                    "cursor",
+                    cursor(after),
+                    "span",
+                    windows.nextSpan(usedPart()),
+                    "recordsRead",
+                    size(before, direction) - size(after, direction),
+                    "bytesRead",
+                    bytesRead,
+                    "recordsLeft",
+                    size(after, direction),
+                    "recordsBehind",
+                    size(before, back),
+                    "unsearchedCount",
+                    unsearchedCount,
+                    "obstacle",
+                    obstacle,
+                    "silentPartitions",
+                    silent);
+        }
+    }
+
+    private Map<Integer, TopicDescription.Log> logs(List<Integer> silent) {
+        TopicDescription described = visit.admin().describeTopic(topic);
+        long only = query.number("partition", -1);
+        if (only >= described.partitions().size()) {
+            throw new IllegalArgumentException("topic " + topic + " has no partition " + only);
+        }
+        Map<Integer, TopicDescription.Log> logs = new TreeMap<>();
+        described.partitions().stream()
                 .filter(partition -> only < 0 || partition.number() == only)
                 .forEach(partition -> partition
                         .log()
                         .ifPresentOrElse(
-                                log -> logs.put(new TopicPartition(topic.name(), partition.number()), log),
-                                () -> silent.add(partition.number())));
-        try (Consumer consumer = cluster.consumerWithin(memory, Optional.empty(), READING)) {
-            Map<TopicPartition, Long> reached = cursor(topic.name());
-            if (!reached.keySet().containsAll(logs.keySet())) {
-                findStarts(consumer);
-            }
-            next.putAll(reached);
-            logs.forEach((partition, log) -> next.merge(partition, log.logStart(), Math::max));
-            read(consumer);
-        }
-        String cursor = next.entrySet().stream()
-                .map(place -> place.getKey().partition() + "_" + place.getValue())
-                .collect(Collectors.joining("."));
-        return Json.object(
-                "records", hits,
-                "cursor", cursor,
-                "recordsRead", recordsRead,
-                "recordsLeft", logs.keySet().stream().mapToLong(this::left).sum(),
-                "silentPartitions", silent);
+                                log -> logs.put(partition.number(), log), () -> silent.add(partition.number())));
+        return logs;
+    }
+
+    private Map<Integer, Range> ranges(Map<Integer, TopicDescription.Log> logs, Consumer consumer) {
+        boolean hasTime = filter.sinceMs() > 0 && !logs.isEmpty();
+        Map<TopicPartition, OffsetAndTimestamp> atTime = hasTime
+                ? consumer.offsetsForTimes(
+                        logs.keySet().stream().collect(Collectors.toMap(this::named, partition -> filter.sinceMs())))
+                : Map.of();
+        Map<Integer, Long> places = places();
+        long first = firstPlace();
+        Map<Integer, Range> ranges = new TreeMap<>();
+        logs.forEach((partition, log) -> {
+            OffsetAndTimestamp found = atTime.get(named(partition));
+            long start = !hasTime ? log.logStart() : found == null ? log.lastStableOffset() : found.offset();
+            ranges.put(partition, new Range(start, places.getOrDefault(partition, first), log.lastStableOffset()));
+        });
+        return ranges;
     }
 
     /** Where the step before ended, in the partitions whose leaders have answered so far. */
-    private Map<TopicPartition, Long> cursor(String topic) {
+    private Map<Integer, Long> places() {
         return PLACE.matcher(query.text("cursor"))
                 .results()
                 .collect(Collectors.toMap(
-                        place -> new TopicPartition(topic, Integer.parseInt(place.group(1))),
+                        place -> Integer.parseInt(place.group(1)),
                         place -> Long.parseLong(place.group(2)),
-                        Math::max));
+                        Math::max,
+                        TreeMap::new));
     }
 
-    /** A search goes through all records, from their oldest or a time on; without one the newest are shown. */
-    private void findStarts(Consumer consumer) {
-        String from = query.text("from");
-        if (from.equals("end")) {
-            logs.forEach((partition, log) -> next.put(partition, log.lastStableOffset()));
-        } else if (!from.isEmpty()) {
-            logs.keySet().forEach(partition -> next.put(partition, query.number("from")));
-        } else if (filter.sinceMs() > 0 && !logs.isEmpty()) {
-            Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(logs.keySet().stream()
-                    .collect(Collectors.toMap(partition -> partition, partition -> filter.sinceMs())));
-            logs.forEach((partition, log) -> next.put(
-                    partition,
-                    found.get(partition) == null
-                            ? log.lastStableOffset()
-                            : found.get(partition).offset()));
-        } else if (filter.equals(RecordFilter.ALL)) {
-            long used = logs.values().stream()
-                    .filter(log -> log.lastStableOffset() > log.logStart())
-                    .count();
-            long each = Math.max(1, HITS_MAX / Math.max(1, used));
-            Map<TopicPartition, Long> starts = new TreeMap<>();
-            Map<TopicPartition, Long> ends = new TreeMap<>();
-            logs.forEach((partition, log) -> {
-                starts.put(partition, log.logStart());
-                ends.put(partition, log.lastStableOffset());
-            });
-            consumer.assign(logs.keySet());
-            next.putAll(LastRecords.find(consumer, each, starts, ends, TIME_MAX.dividedBy(2)));
-        }
+    /** For a partition that the cursor lacks. The record at the offset "from" is included in both directions. */
+    private long firstPlace() {
+        return switch (query.text("from")) {
+            case "end" -> Long.MAX_VALUE;
+            case "" -> direction == Direction.OLDER ? Long.MAX_VALUE : 0;
+            default -> Math.min(query.number("from"), Long.MAX_VALUE - 1) + (direction == Direction.OLDER ? 1 : 0);
+        };
     }
 
-    private void read(Consumer consumer) {
-        Set<TopicPartition> open = logs.keySet().stream()
-                .filter(partition -> left(partition) > 0)
-                .collect(Collectors.toCollection(HashSet::new));
-        consumer.assign(open);
-        open.forEach(partition -> consumer.seek(partition, next.get(partition)));
+    /** A partition whose leader is silent keeps its place. */
+    private String cursor(Map<Integer, Range> ranges) {
+        Map<Integer, Long> places = places();
+        ranges.forEach((partition, range) -> places.put(partition, range.place()));
+        return places.entrySet().stream()
+                .map(place -> place.getKey() + "_" + place.getValue())
+                .collect(Collectors.joining("."));
+    }
+
+    private void read(Consumer consumer, ScanWindows<Map<String, Object>> windows) {
+        consumer.assign(windows.unread().keySet().stream().map(this::named).toList());
+        windows.unread().forEach((partition, offset) -> consumer.seek(named(partition), offset));
         long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
-        while (!open.isEmpty()
-                && hits.size() < (isAlone ? 1 : HITS_MAX)
-                && bytesRead < BYTES_MAX
-                && System.nanoTime() - deadlineNs < 0) {
+        while (!windows.isDone() && bytesRead < BYTES_MAX && System.nanoTime() - deadlineNs < 0) {
             List<ConsumerRecord> records = consumer.poll(Duration.ofMillis(100));
-            records.forEach(this::take);
+            records.forEach(record -> take(record, windows));
             // Compaction leaves offsets without records, which only the position passes.
-            for (TopicPartition partition : records.isEmpty()
-                    ? List.copyOf(open)
-                    : List.of(records.getFirst().topicPartition())) {
-                next.put(partition, consumer.position(partition));
-                if (left(partition) == 0 && open.remove(partition)) {
-                    consumer.pause(List.of(partition));
+            for (int partition : records.isEmpty()
+                    ? windows.unread().keySet()
+                    : List.of(records.getFirst().partition())) {
+                if (windows.move(partition, consumer.position(named(partition)))) {
+                    consumer.pause(List.of(named(partition)));
                 }
             }
         }
         // The other partitions are shown first. The step after their last record reports the failure.
-        if (recordsRead == 0) {
-            open.forEach(partition -> consumer.readFailure(partition).ifPresent(failure -> {
-                throw failure;
-            }));
+        if (windows.after().equals(windows.before())) {
+            windows.unread()
+                    .keySet()
+                    .forEach(partition -> consumer.readFailure(named(partition)).ifPresent(failure -> {
+                        throw failure;
+                    }));
         }
     }
 
-    private void take(ConsumerRecord record) {
-        recordsRead++;
+    private void take(ConsumerRecord record, ScanWindows<Map<String, Object>> windows) {
+        if (!windows.includes(record.partition(), record.offset())) {
+            return;
+        }
+        if (recordsRead++ == 0) {
+            firstRecordNs = System.nanoTime();
+        }
         bytesRead += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
-        if (filter.admits(record)) {
-            hits.add(
-                    ShownRecord.json(record, isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST, decoder));
+        if (filter.admits(record) && hasFields(record)) {
+            Map<String, Object> shown =
+                    ShownRecord.json(record, isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST, decoder);
+            shown.put("death", ShownDeath.json(record.headers(), visit::denial));
+            windows.add(record.partition(), record.offset(), shown);
         }
     }
 
-    private long left(TopicPartition partition) {
-        return Math.max(0, logs.get(partition).lastStableOffset() - next.get(partition));
+    private boolean hasFields(ConsumerRecord record) {
+        FieldFilter.Judgement judgement = fields.judge(
+                new FieldFilter.Part(record.keyBuffer(), () -> decoder.key(record)),
+                new FieldFilter.Part(record.valueBuffer(), () -> decoder.value(record)));
+        if (!judgement.obstacle().isEmpty()) {
+            unsearchedCount++;
+            obstacle = judgement.obstacle();
+        }
+        return judgement.isAdmitted();
+    }
+
+    /** The time before the first record does not depend on how much is read. */
+    private double usedPart() {
+        long readingNs = recordsRead == 0 ? 0 : System.nanoTime() - firstRecordNs;
+        return Math.max((double) bytesRead / BYTES_MAX, (double) readingNs / TIME_MAX.toNanos());
+    }
+
+    private static long size(Map<Integer, Range> ranges, Direction direction) {
+        return ranges.values().stream()
+                .mapToLong(range -> range.size(direction))
+                .sum();
+    }
+
+    private TopicPartition named(int partition) {
+        return new TopicPartition(topic, partition);
     }
 }

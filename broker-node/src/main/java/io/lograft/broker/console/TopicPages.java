@@ -54,6 +54,7 @@ final class TopicPages {
         load.partitions().forEach((partition, its) -> byTopic.merge(partition.topic(), its, Operations.Load::plus));
         ToDoubleFunction<Listed> weight = switch (query.text("sort")) {
             case "size" -> listed -> (double) listed.load().sizeBytes();
+            case "records" -> listed -> (double) listed.load().offsetCount();
             case "written" -> listed -> listed.load().producedBytesRate();
             case "read" -> listed -> listed.load().fetchedBytesRate();
             case "trouble" -> listed -> state(listed.topic()).equals("ok") ? 0 : 1;
@@ -128,6 +129,7 @@ final class TopicPages {
                         caller.may(Operation.DESCRIBE_CONFIGS, resource)
                                 ? admin.operations().topicSettings(topic.name())
                                 : List.of()));
+        page.put("recordCount", recordCount(topic));
         page.put("state", image.topic(topic.name()).map(TopicPages::state).orElse("ok"));
         page.put(
                 "denials",
@@ -137,6 +139,18 @@ final class TopicPages {
                         "grow", visit.denial(Operation.ALTER, resource),
                         "delete", visit.denial(Operation.DELETE, resource)));
         return page;
+    }
+
+    /** Null while a leader does not answer. */
+    private static Long recordCount(TopicDescription topic) {
+        List<TopicDescription.Log> logs = topic.partitions().stream()
+                .flatMap(partition -> partition.log().stream())
+                .toList();
+        return logs.size() < topic.partitions().size()
+                ? null
+                : logs.stream()
+                        .mapToLong(log -> log.highWatermark() - log.logStart())
+                        .sum();
     }
 
     /** For the first partitions of this page that are in trouble. The causes are brokers, which not every user may see. */
@@ -200,12 +214,15 @@ final class TopicPages {
                                 .filter(partition -> partition.reassignment().isPresent())
                                 .map(partition -> Move.of(topic.name(), partition)))
                         .toList();
-        return query.page(moves, move -> move.json());
+        Map<String, Object> page = query.page(moves, move -> move.json());
+        page.put("denial", visit.denial(Operation.ALTER, Resource.CLUSTER));
+        return page;
     }
 
     static Map<String, Object> json(Operations.Load load) {
         return Json.object(
                 "sizeBytes", load.sizeBytes(),
+                "recordCount", load.offsetCount() < 0 ? null : load.offsetCount(),
                 "producedRecordsRate", load.producedRecordsRate(),
                 "producedBytesRate", load.producedBytesRate(),
                 "fetchedBytesRate", load.fetchedBytesRate());

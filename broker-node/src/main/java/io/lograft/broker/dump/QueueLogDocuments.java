@@ -103,11 +103,16 @@ final class QueueLogDocuments {
     }
 
     private static Map<String, Object> position(QueueLetterPosition position) {
-        return fields(
+        Map<String, Object> fields = fields(
                 "topicId", topicId(position.getTopicId()),
                 "partition", position.getPartition(),
                 "leaderEpoch", position.getLeaderEpoch(),
                 "offset", position.getOffset());
+        if (position.getChosenOffsetsCount() > 0) {
+            fields.put("chosenEpochs", position.getChosenEpochsList());
+            fields.put("chosenOffsets", position.getChosenOffsetsList());
+        }
+        return fields;
     }
 
     private static Map<String, Object> page(StoredPage page) {

@@ -2,18 +2,25 @@ package io.lograft.broker.monitoring;
 
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.monitoring.Timeline.Measure;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Turns this broker's samples into the series of its {@link Timeline}. Written by one thread, read by any. */
 public final class HistoryRecorder {
     /** About 5 MB if all are in use. An active topic takes three, and a group two for each topic. */
     private static final int SERIES_MAX = 3_000;
 
+    /** One partition of a queue, at its leader. */
+    public record QueueBacklog(String queue, String topic, long records, long ageMs, long deadRecords) {}
+
     private final Timeline timeline = new Timeline(SERIES_MAX);
     private Map<String, Traffic.Flow> lastSums = Map.of();
     private long lastSumsMs;
+    private Optional<Duration> lastCpuTime = Optional.empty();
+    private long lastCpuMs;
     private volatile List<GroupLags.InTopic> lags = List.of();
 
     public HistoryRecorder(long wallMs) {
@@ -69,6 +76,42 @@ public final class HistoryRecorder {
         }
         lags = sampled;
         timeline.put(wallMs, values);
+    }
+
+    /** A queue's unfinished records are its lag. Each broker records the partitions that it leads. */
+    public void recordQueues(long wallMs, List<QueueBacklog> sampled) {
+        Map<Timeline.Key, Double> values = new HashMap<>();
+        for (QueueBacklog part : sampled) {
+            values.merge(
+                    new Timeline.Key(Measure.LAG_RECORDS, part.topic(), part.queue()),
+                    (double) part.records(),
+                    Double::sum);
+            values.merge(
+                    new Timeline.Key(Measure.LAG_SECONDS, part.topic(), part.queue()),
+                    part.ageMs() / 1_000.0,
+                    Math::max);
+            values.merge(
+                    new Timeline.Key(Measure.DEAD_RECORDS, part.topic(), part.queue()),
+                    (double) part.deadRecords(),
+                    Double::sum);
+        }
+        timeline.put(wallMs, values);
+    }
+
+    /** Takes the CPU time since the process began, and records the cores that were in use since the last call. */
+    public void recordProcess(long wallMs, Optional<Duration> cpuTime, long heapBytes) {
+        double cores = cpuTime.isPresent() && lastCpuTime.isPresent() && wallMs > lastCpuMs
+                ? (double) cpuTime.get().minus(lastCpuTime.get()).toMillis() / (wallMs - lastCpuMs)
+                : Double.NaN;
+        lastCpuTime = cpuTime;
+        lastCpuMs = wallMs;
+        timeline.put(
+                wallMs,
+                Map.of(
+                        new Timeline.Key(Measure.CPU_CORES, "", ""),
+                        cores,
+                        new Timeline.Key(Measure.HEAP_BYTES, "", ""),
+                        (double) heapBytes));
     }
 
     public Timeline timeline() {

@@ -21,10 +21,13 @@ public final class Timeline {
         COMMIT_MS_P50,
         COMMIT_MS_P99,
         LAG_RECORDS,
-        LAG_SECONDS
+        LAG_SECONDS,
+        DEAD_RECORDS,
+        CPU_CORES,
+        HEAP_BYTES
     }
 
-    /** Names a series. The topic is empty for the total of the broker, and the group for all but lag. */
+    /** Names a series. The topic is empty for the total of the broker, and the group for all but lag and dead records. */
     public record Key(Measure measure, String topic, String group) {
         public boolean isTotal() {
             return topic.isEmpty();

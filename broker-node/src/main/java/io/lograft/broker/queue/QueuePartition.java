@@ -300,7 +300,7 @@ public final class QueuePartition {
     }
 
     /** Takes up {@link StateWrite#redriven} of the stored state. */
-    public void loadRedriven(Map<PartitionId, LetterPlace> stored) {
+    public void loadRedriven(Map<PartitionId, LetterProgress> stored) {
         redriven.load(stored);
     }
 
@@ -314,6 +314,17 @@ public final class QueuePartition {
             PartitionId from, List<Letter> letters, DeadRecord.Origin origin, QueueTime time) {
         supply(1, time.wallMs());
         return redriven.take(from, letters, origin, time.wallMs());
+    }
+
+    /** False if the partition would have to remember more than {@link LetterProgress#CHOSEN_MAX} letters. */
+    public boolean canRemember(ChosenLetters chosen) {
+        return redriven.canRemember(chosen);
+    }
+
+    /** As {@link #redrive}, but the letters before and between these stay for later. Ask {@link #canRemember} first. */
+    public Optional<LettersTaken> redriveChosen(ChosenLetters chosen, DeadRecord.Origin origin, QueueTime time) {
+        supply(1, time.wallMs());
+        return redriven.take(chosen, origin, time.wallMs());
     }
 
     /** Open records and keys that are behind. */

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Takes each dead letter once, however often a redrive brings it. The place after the last letter is stored in the same
+ * Takes each dead letter once, however often a redrive brings it. Which letters were taken is stored in the same
  * write as the records that were opened, so no crash comes between the two.
  */
 final class RedrivenLetters {
@@ -20,31 +20,52 @@ final class RedrivenLetters {
     private final Reopening reopening;
 
     /** The one that has changed last is at the end. */
-    private final LinkedHashMap<PartitionId, LetterPlace> places = new LinkedHashMap<>();
+    private final LinkedHashMap<PartitionId, LetterProgress> places = new LinkedHashMap<>();
 
     RedrivenLetters(Unfinished unfinished, Reopening reopening) {
         this.unfinished = unfinished;
         this.reopening = reopening;
     }
 
-    void load(Map<PartitionId, LetterPlace> stored) {
+    void load(Map<PartitionId, LetterProgress> stored) {
         places.putAll(stored);
     }
 
-    Map<PartitionId, LetterPlace> places() {
+    Map<PartitionId, LetterProgress> places() {
         return places.isEmpty() ? Map.of() : new LinkedHashMap<>(places);
     }
 
     /** See {@link QueuePartition#redrive}. */
     Optional<LettersTaken> take(PartitionId from, List<Letter> letters, DeadRecord.Origin origin, long wallMs) {
-        LetterPlace taken = places.get(from);
-        List<Letter> fresh = letters.stream()
-                .filter(letter -> taken == null || !letter.place().isBefore(taken))
-                .toList();
-        if (fresh.isEmpty()) {
+        LetterProgress after = letters.isEmpty()
+                ? progress(from)
+                : progress(from).upTo(letters.getLast().place().next());
+        return take(from, letters, after, origin, wallMs);
+    }
+
+    boolean canRemember(ChosenLetters chosen) {
+        return after(chosen).chosen().size() <= LetterProgress.CHOSEN_MAX;
+    }
+
+    /** See {@link QueuePartition#redriveChosen}. */
+    Optional<LettersTaken> take(ChosenLetters chosen, DeadRecord.Origin origin, long wallMs) {
+        return take(chosen.from(), chosen.letters(), after(chosen), origin, wallMs);
+    }
+
+    private LetterProgress after(ChosenLetters chosen) {
+        return progress(chosen.from()).with(chosen.letters(), chosen.oldestOffset());
+    }
+
+    private Optional<LettersTaken> take(
+            PartitionId from, List<Letter> letters, LetterProgress after, DeadRecord.Origin origin, long wallMs) {
+        LetterProgress before = progress(from);
+        if (after.equals(before)) {
             return Optional.of(new LettersTaken(0, letters.size()));
         }
-        List<DeadRecord> records = fresh.stream().map(Letter::record).toList();
+        List<DeadRecord> records = letters.stream()
+                .filter(letter -> !before.hasTaken(letter.place()))
+                .map(Letter::record)
+                .toList();
         // A letter can be read before its record is finished. Skipping it as unfinished would use it up.
         Set<Long> offsets = records.stream().map(DeadRecord::offset).collect(Collectors.toSet());
         if (unfinished.dying.values().stream().anyMatch(record -> offsets.contains(record.offset))) {
@@ -54,10 +75,14 @@ final class RedrivenLetters {
         if (offered < 0) {
             return Optional.empty();
         }
-        places.putLast(from, fresh.getLast().place().next());
+        places.putLast(from, after);
         if (places.size() > PLACES_MAX) {
             places.pollFirstEntry();
         }
-        return Optional.of(new LettersTaken(offered, letters.size() - fresh.size()));
+        return Optional.of(new LettersTaken(offered, letters.size() - records.size()));
+    }
+
+    private LetterProgress progress(PartitionId from) {
+        return places.getOrDefault(from, LetterProgress.NONE);
     }
 }

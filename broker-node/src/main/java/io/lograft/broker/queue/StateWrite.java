@@ -12,4 +12,4 @@ import java.util.SortedMap;
  * @param change all changes up to this number are stored with this write
  */
 public record StateWrite(
-        QueueHead head, SortedMap<Long, byte[]> pages, Map<PartitionId, LetterPlace> redriven, long change) {}
+        QueueHead head, SortedMap<Long, byte[]> pages, Map<PartitionId, LetterProgress> redriven, long change) {}

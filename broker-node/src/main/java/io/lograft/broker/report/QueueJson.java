@@ -48,6 +48,21 @@ public final class QueueJson {
         return json;
     }
 
+    /** The queue's part in one of its topics. */
+    public static Map<String, Object> inTopic(QueueDescription queue, String topic) {
+        Map<String, Object> json = Json.object(
+                "queue",
+                queue.name(),
+                "workerCount",
+                queue.workers().stream()
+                        .filter(worker -> worker.topics().contains(topic))
+                        .count());
+        json.putAll(counts(queue.partitions().stream()
+                .filter(part -> part.partition().topic().equals(topic))
+                .toList()));
+        return json;
+    }
+
     private static Map<String, Object> worker(QueueDescription.Worker worker) {
         return Json.object(
                 "memberId", worker.id(),

@@ -9,9 +9,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A queue's settings and its records' keys, as people read them. Pure. */
 public final class QueueWords {
+    private static final Pattern LETTER = Pattern.compile("([0-9]{1,9})@([0-9]{1,18})");
     private static final int KEY_CHARS_MAX = 100;
 
     private QueueWords() {}
@@ -71,6 +74,25 @@ public final class QueueWords {
                                 ? ""
                                 : ". " + Amount.past(outcome.postponed(), "dead letter")
                                         + " left for a later redrive, as the topic is deleted and can be restored");
+    }
+
+    /** The outcome of a redrive of this many chosen letters. */
+    public static String redriven(Queues.Redriven outcome, int chosenCount) {
+        long repeated = chosenCount - outcome.deadLetters();
+        if (repeated <= 0) {
+            return redriven(outcome);
+        }
+        return (outcome.deadLetters() == 0 ? "" : redriven(outcome) + ". ") + Amount.past(repeated, "dead letter")
+                + " redriven before";
+    }
+
+    /** Reads {@code PARTITION@OFFSET}. Throws IllegalArgumentException for anything else. */
+    public static Queues.LetterId letter(String text) {
+        Matcher parts = LETTER.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("'" + text + "' is not a partition and an offset, like 0@17");
+        }
+        return new Queues.LetterId(Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2)));
     }
 
     /** The key's text, or {@code base64:…} for other bytes. A long one is cut. */

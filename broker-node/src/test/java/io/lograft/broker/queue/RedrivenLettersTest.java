@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Which letters open the finished record at offset 0. Its batch has the epoch 0. */
@@ -103,11 +104,39 @@ final class RedrivenLettersTest {
         StateWrite write = queue.write();
 
         assertThat(write.pages().get(0L)).isNotEmpty();
-        assertThat(write.redriven()).isEqualTo(Map.of(LETTERS, new LetterPlace(2, 8)));
+        assertThat(write.redriven()).isEqualTo(Map.of(LETTERS, LetterProgress.NONE.upTo(new LetterPlace(2, 8))));
         queue.drain(worker);
         assertThat(offer(new LetterPlace(2, 7), right())).contains(new LettersTaken(0, 1));
         assertThat(offer(new LetterPlace(3, 0), right()))
                 .as("after a lost tail")
                 .contains(new LettersTaken(1, 0));
+    }
+
+    private ChosenLetters chosen(long from, long until, long oldestOffset) {
+        DeadRecord record = new DeadRecord(0, Optional.of(right()));
+        return new ChosenLetters(
+                LETTERS,
+                LongStream.range(from, until)
+                        .mapToObj(offset -> new Letter(new LetterPlace(0, offset), "orders", 0, record))
+                        .toList(),
+                oldestOffset);
+    }
+
+    @Test
+    void chosenLettersAreRememberedUpToALimitUntilTheyAreDeletedOrPassed() {
+        int max = LetterProgress.CHOSEN_MAX;
+        queue.drain(worker);
+        queue.core.redriveChosen(chosen(1, max + 1, 0), new DeadRecord.Origin(TOPIC, WRITER), queue.time());
+
+        assertThat(queue.core.canRemember(chosen(max, max + 1, 0)))
+                .as("one that it has")
+                .isTrue();
+        assertThat(queue.core.canRemember(chosen(max + 1, max + 2, 0))).isFalse();
+        assertThat(queue.core.canRemember(chosen(max + 1, max + 2, 2)))
+                .as("after retention")
+                .isTrue();
+
+        assertThat(offer(new LetterPlace(0, max), right())).contains(new LettersTaken(0, 1));
+        assertThat(queue.write().redriven().get(LETTERS).chosen()).isEmpty();
     }
 }

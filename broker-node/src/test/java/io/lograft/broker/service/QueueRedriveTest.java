@@ -14,6 +14,7 @@ import io.lograft.broker.queue.runtime.RedriveGroup;
 import io.lograft.broker.queue.runtime.RedriveSteps;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -233,5 +235,69 @@ final class QueueRedriveTest {
                 .flatMap(member -> cluster.await(member.queues().snapshots()).stream())
                 .flatMap(shard -> shard.entries().stream())
                 .toList();
+    }
+
+    private CompletableFuture<RedriveOutcome> beginChosen(RedriveSteps steps, Long... offsets) {
+        return bench.queues().redriveChosen(QUEUE, Map.of(letters, Set.of(offsets)), steps);
+    }
+
+    private long redriveChosen(Long... offsets) {
+        RedriveOutcome outcome = cluster.await(beginChosen(steps(), offsets));
+        assertThat(outcome.failure()).isEmpty();
+        assertThat(outcome.skipped()).isZero();
+        return outcome.offered();
+    }
+
+    @Test
+    void chosenLettersAreOfferedOnceAndTheOthersStayForLater() {
+        kill(orders, 600);
+        assertThat(redriveChosen(3L, 400L, 599L)).isEqualTo(3);
+        assertThat(accept(orders)).containsExactly(3L, 400L, 599L);
+
+        bench.run(orders, new QueueCommand.Reset(600));
+        cluster.restartAll();
+        assertThat(redriveChosen(2L, 3L)).isEqualTo(1);
+        assertThat(accept(orders)).containsExactly(2L);
+
+        assertThat(redrive()).containsExactly(596L, 0L, 0L);
+        assertThat(accept(orders)).hasSize(596).doesNotContain(2L, 3L, 400L, 599L);
+        assertThat(redriveChosen(3L, 7L)).isZero();
+    }
+
+    @Test
+    void aChosenLetterThatAClientHasRedrivenIsNotOfferedAgain() {
+        kill(orders, 3);
+        committed.put(letters, new RedriveEvent.GroupOffset(2, false));
+
+        assertThat(redriveChosen(1L, 2L)).isEqualTo(1);
+        assertThat(accept(orders)).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3, 9_000})
+    void anOffsetWithoutALetterOfTheQueueStopsAllChosenOnes(long wrong) {
+        kill(orders, 2);
+        bench.produce(letters, List.of("no letter"));
+
+        RedriveEvent.Failed failed =
+                cluster.await(beginChosen(steps(), 0L, wrong)).failure().orElseThrow();
+
+        assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(failed.message()).contains("offset " + wrong + " of partition 0");
+        assertThat(accept(orders)).isEmpty();
+    }
+
+    @Test
+    void aChosenRedriveWhoseAnswerIsLostCanBeRepeated() {
+        kill(orders, 3);
+        RedriveSteps real = steps();
+        RedriveEvent lost = new RedriveEvent.Failed(ErrorCode.UNAVAILABLE, "lost");
+        RedriveSteps losing =
+                step -> real.run(step).thenApply(event -> step instanceof RedriveStep.OfferChosen ? lost : event);
+        assertThat(cluster.await(beginChosen(losing, 1L)).failure()).isPresent();
+        cluster.restartAll();
+        assertThat(accept(orders)).containsExactly(1L);
+
+        assertThat(redriveChosen(1L)).isZero();
     }
 }

@@ -14,8 +14,10 @@ import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.Queues;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -188,11 +190,27 @@ public final class QueueCommands extends NounCommand {
                 "Offer the records of a queue's dead letters again, to this queue alone.",
                 "Each dead letter is offered once. Its record must still be in its topic."
             },
-            footer = {"", "Example:", "  lograft queue redrive billing"})
+            footer = {
+                "",
+                "Examples:",
+                "  lograft queue redrive billing",
+                "  lograft queue redrive billing --letter 0@17,0@21"
+            })
     static final class Redrive extends QueueVerb {
+        @Option(
+                names = "--letter",
+                paramLabel = "PARTITION@OFFSET",
+                split = ",",
+                description =
+                        "Only this record of the dead-letter topic; may be repeated. Default: all new dead letters.")
+        private List<String> letters;
+
         @Override
         protected Result run(CliContext context, Lograft cluster) {
-            Queues.Redriven redriven = cluster.queues().redrive(queue);
+            Set<Queues.LetterId> chosen = chosen();
+            Queues.Redriven redriven = letters == null
+                    ? cluster.queues().redrive(queue)
+                    : cluster.queues().redrive(queue, chosen);
             Map<String, Object> json = Json.object(
                     "queue",
                     queue,
@@ -202,7 +220,18 @@ public final class QueueCommands extends NounCommand {
                     redriven.offered(),
                     "postponed",
                     redriven.postponed());
-            return Result.of(json, QueueWords.redriven(redriven));
+            return Result.of(json, QueueWords.redriven(redriven, chosen.size()));
+        }
+
+        private Set<Queues.LetterId> chosen() {
+            try {
+                return letters == null
+                        ? Set.of()
+                        : new LinkedHashSet<>(
+                                letters.stream().map(QueueWords::letter).toList());
+            } catch (IllegalArgumentException wrong) {
+                throw wrongUsage("--letter " + wrong.getMessage());
+            }
         }
     }
 

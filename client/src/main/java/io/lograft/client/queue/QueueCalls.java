@@ -161,9 +161,11 @@ final class QueueCalls {
     }
 
     /** Calls until the broker's redrive is done. The time limit starts again whenever it has got further. */
-    Queues.Redriven redrive(String queue) {
+    Queues.Redriven redrive(String queue, Collection<Queues.LetterId> chosen) {
         Queues.Redriven sum = new Queues.Redriven(0, 0, 0);
         RedriveQueueRequest.Builder request = RedriveQueueRequest.newBuilder().setQueue(queue);
+        chosen.forEach(letter ->
+                request.addLettersBuilder().setPartition(letter.partition()).setOffset(letter.offset()));
         long deadlineMs = ClientLoop.nowMs() + timeoutMs;
         int failures = 0;
         while (true) {

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,6 +72,9 @@ public final class Queues {
             this(deadLetters, offered, 0);
         }
     }
+
+    /** A dead letter, by its partition and offset in the queue's dead-letter topic. */
+    public record LetterId(int partition, long offset) {}
 
     /** For {@code Admin}, which hands it out. {@code consumers} makes a consumer for a group. */
     public Queues(Session session, Admin admin, Function<String, Consumer> consumers, Duration timeout) {
@@ -272,7 +276,24 @@ public final class Queues {
      */
     public Redriven redrive(String queue) {
         DescribeQueueResponse found = find(queue);
-        return found.getRedrives() ? calls.redrive(queue) : steerRedrive(queue, found);
+        return found.getRedrives() ? calls.redrive(queue, List.of()) : steerRedrive(queue, found);
+    }
+
+    /**
+     * The same for up to 256 chosen dead letters. The others stay for a later redrive, which passes over these. Letters that
+     * were redriven before are ignored, and are in none of the counts.
+     *
+     * <p>Throws with INVALID_REQUEST, and offers nothing, if one is not a dead letter of this queue, or before metadata
+     * version 6.
+     */
+    public Redriven redrive(String queue, Collection<LetterId> letters) {
+        if (!find(queue).getRedrives()) {
+            throw new LograftException(
+                    ErrorCode.INVALID_REQUEST,
+                    "choosing dead letters needs metadata version 6: run lograft metadata upgrade");
+        }
+        // A request without letters would redrive all.
+        return letters.isEmpty() ? new Redriven(0, 0) : calls.redrive(queue, new LinkedHashSet<>(letters));
     }
 
     /** Before metadata version 6 the client reads the letters, and keeps its position in the group {@code QUEUE.redrive}. */

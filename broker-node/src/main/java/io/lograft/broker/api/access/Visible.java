@@ -3,6 +3,7 @@ package io.lograft.broker.api.access;
 import static io.lograft.access.Operation.DESCRIBE;
 import static io.lograft.access.Operation.DESCRIBE_CONFIGS;
 
+import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.proto.v1.DescribeAccessResponse;
@@ -83,6 +84,9 @@ final class Visible {
         return all.toBuilder()
                 .clearPartitions()
                 .addAllPartitions(only(all.getPartitionsList(), load -> caller.maySee(load.getTopic())))
+                .clearProcesses()
+                .addAllProcesses(
+                        only(all.getProcessesList(), process -> caller.may(Operation.DESCRIBE, Resource.CLUSTER)))
                 .build();
     }
 

@@ -6,6 +6,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.monitoring.Journal;
+import io.lograft.broker.monitoring.OwnProcess;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.LocalReplicas;
@@ -25,6 +26,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.SettingValue;
 import io.lograft.proto.v1.AlterBrokerSettingsRequest;
 import io.lograft.proto.v1.AlterBrokerSettingsResponse;
+import io.lograft.proto.v1.BrokerProcess;
 import io.lograft.proto.v1.DescribeLoadRequest;
 import io.lograft.proto.v1.DescribeLoadResponse;
 import io.lograft.proto.v1.DescribeSettingsRequest;
@@ -58,6 +60,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     private final Supplier<CompletableFuture<Optional<String>>> upgradeObstacle;
     private final PeerCalls peers;
     private final Executor worker;
+    private final long startedMs = System.currentTimeMillis();
 
     /** {@code worker} walks over all partitions, which must not hold up a network thread. */
     public OperationsServiceApi(
@@ -99,8 +102,11 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
     @Override
     public void describeLoad(DescribeLoadRequest request, StreamObserver<DescribeLoadResponse> client) {
         DescribeLoadRequest ownOnly =
-                DescribeLoadRequest.newBuilder().setOwnPartitionsOnly(true).build();
-        CompletableFuture<DescribeLoadResponse.Builder> all = CompletableFuture.supplyAsync(this::ownLoad, worker);
+                request.toBuilder().setOwnPartitionsOnly(true).build();
+        CompletableFuture<DescribeLoadResponse.Builder> all = CompletableFuture.supplyAsync(
+                () -> (request.getProcessesOnly() ? DescribeLoadResponse.newBuilder() : ownLoad())
+                        .addProcesses(ownProcess()),
+                worker);
         for (BrokerImage broker : state.image().brokers().values()) {
             if (!request.getOwnPartitionsOnly()
                     && broker.isLive()
@@ -116,6 +122,18 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         answerLater(client, all.thenApply(DescribeLoadResponse.Builder::build));
     }
 
+    private BrokerProcess ownProcess() {
+        return BrokerProcess.newBuilder()
+                .setBrokerId(state.self().value())
+                .setVersion(OwnProcess.version())
+                .setJavaVersion(System.getProperty("java.version"))
+                .setStartedMs(startedMs)
+                .setCoreCount(Runtime.getRuntime().availableProcessors())
+                .setHeapUsedBytes(OwnProcess.heapUsedBytes())
+                .setHeapMaxBytes(Runtime.getRuntime().maxMemory())
+                .build();
+    }
+
     private DescribeLoadResponse.Builder ownLoad() {
         DescribeLoadResponse.Builder response = DescribeLoadResponse.newBuilder();
         for (LocalReplicas.Leader leader : known.replicas().leaders()) {
@@ -124,6 +142,8 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                     .setTopic(leader.name().topic())
                     .setPartition(leader.name().partition())
                     .setSizeBytes(leader.log().sizeBytes())
+                    .setOffsetCount(
+                            Math.max(0, leader.highWatermark() - leader.log().logStartOffset()))
                     .setProducedRecordsRate(rates.producedRecords())
                     .setProducedBytesRate(rates.producedBytes())
                     .setFetchedBytesRate(rates.fetchedBytes()));

@@ -4,10 +4,12 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.Failures;
+import io.lograft.broker.queue.redrive.ChosenRedrive;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
 import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.queue.runtime.RedriveGroup;
 import io.lograft.broker.queue.runtime.RedriveMessages;
+import io.lograft.broker.queue.runtime.RedriveSteps;
 import io.lograft.broker.service.DeadLetterGuard;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.metadata.command.MetadataVersion;
@@ -15,11 +17,16 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.proto.v1.RedriveQueueRequest;
 import io.lograft.proto.v1.RedriveQueueResponse;
 import io.lograft.wire.GrpcErrors;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves the calls of a redrive. The futures fail with the status for the client. Safe for use by several threads. */
@@ -53,17 +60,40 @@ public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, Redr
         }
         TopicImage letters = image.topic(name)
                 .orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNKNOWN_TOPIC, "no topic '" + name + "'"));
-        return queues.redrive(
-                        queue,
-                        letters,
-                        RedriveMessages.decode(request.getResume()),
-                        queues.redriveSteps(queue, barrier, group))
+        RedriveSteps steps = queues.redriveSteps(queue, barrier, group);
+        return (request.getLettersCount() == 0
+                        ? queues.redrive(queue, letters, RedriveMessages.decode(request.getResume()), steps)
+                        : queues.redriveChosen(queue, chosen(request, letters), steps))
                 .thenApply(QueueRedrives::response);
+    }
+
+    private static Map<PartitionId, Set<Long>> chosen(RedriveQueueRequest request, TopicImage letters) {
+        if (request.getLettersCount() > ChosenRedrive.LETTERS_MAX) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST,
+                    request.getLettersCount() + " dead letters are chosen, and a redrive takes at most "
+                            + ChosenRedrive.LETTERS_MAX);
+        }
+        Map<PartitionId, Set<Long>> chosen = new HashMap<>();
+        for (RedriveQueueRequest.ChosenLetter letter : request.getLettersList()) {
+            if (letter.getPartition() < 0
+                    || letter.getPartition() >= letters.partitions().size()
+                    || letter.getOffset() < 0
+                    || letter.getOffset() > Long.MAX_VALUE - ChosenRedrive.LETTERS_MAX) {
+                throw GrpcErrors.exception(
+                        ErrorCode.INVALID_REQUEST,
+                        "topic '" + letters.name() + "' has no offset " + letter.getOffset() + " in partition "
+                                + letter.getPartition());
+            }
+            chosen.computeIfAbsent(new PartitionId(letters.id(), letter.getPartition()), first -> new HashSet<>())
+                    .add(letter.getOffset());
+        }
+        return chosen;
     }
 
     private static RedriveQueueResponse response(RedriveOutcome outcome) {
         RedriveQueueResponse.Builder response = RedriveQueueResponse.newBuilder()
-                .setDone(outcome.resume().isEmpty())
+                .setDone(outcome.resume().isEmpty() && outcome.failure().isEmpty())
                 .setOffered(outcome.offered())
                 .setSkipped(outcome.skipped())
                 .setPostponed(outcome.postponed());

@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.redrive;
 
-import io.lograft.broker.queue.DeadRecord;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LetterPlace;
 import io.lograft.model.PartitionId;
@@ -28,7 +27,7 @@ import java.util.TreeMap;
  *
  * <p>The position stays before a letter whose topic can still be restored. Later letters of other topics are offered.
  */
-public final class Redrive {
+public final class Redrive implements RedriveProcedure {
     /** After this time a call ends with its next stored step, and its client calls again. */
     private static final long CALL_MS = 3_000;
 
@@ -67,11 +66,12 @@ public final class Redrive {
                 .orElse(RedriveCursor.before(new PartitionId(letterTopic, 0)));
     }
 
+    @Override
     public RedriveStep begin() {
         return new RedriveStep.LoadPositions();
     }
 
-    /** Takes the answer to the last step. */
+    @Override
     public RedriveStep on(RedriveEvent event, long nowMs) {
         return switch (event) {
             case RedriveEvent.Positions loaded -> {
@@ -97,16 +97,14 @@ public final class Redrive {
 
     private RedriveStep read() {
         Optional<LetterPlace> stored = Optional.ofNullable(positions.stored().get(cursor.letters()));
-        RedriveEvent.GroupOffset committed = positions.committed().get(cursor.letters());
-        // A copy has no epoch to show that its letters were lost, so it counts only where the original is missing.
-        long offsetMin = committed == null || (committed.isCopy() && stored.isPresent()) ? 0 : committed.offset();
+        long offsetMin = positions.offsetMin(cursor.letters());
         return new RedriveStep.Read(cursor.letters(), cursor.next().or(() -> stored), offsetMin, cursor.endOffset());
     }
 
     private RedriveStep offer(SourceTopics topics, long nowMs) {
         SortedMap<PartitionId, List<Letter>> bySource = new TreeMap<>();
         for (Letter letter : round.read.letters()) {
-            SourceTopics.Source source = sourceOf(letter, topics).orElse(null);
+            SourceTopics.Source source = topics.of(letter).orElse(null);
             if (source == null || letter.partition() >= source.partitionCount()) {
                 round.goneCount++;
             } else if (source.isDeleted() || round.waiting.contains(source.id())) {
@@ -120,15 +118,6 @@ public final class Redrive {
             }
         }
         return bySource.isEmpty() ? store(nowMs) : new RedriveStep.Offer(cursor.letters(), bySource);
-    }
-
-    /** A topic of the same name may be a mirror's copy. Its leader compares the record with the letter. */
-    private static Optional<SourceTopics.Source> sourceOf(Letter letter, SourceTopics topics) {
-        return letter.record()
-                .evidence()
-                .flatMap(DeadRecord.Evidence::topicId)
-                .flatMap(topics::withId)
-                .or(() -> topics.named(letter.topic()));
     }
 
     private RedriveStep store(long nowMs) {

@@ -17,7 +17,19 @@ public sealed interface RedriveEvent {
      * @param committed by the group {@code QUEUE.redrive}, in which clients keep the position if they steer a redrive
      */
     record Positions(Map<PartitionId, LetterPlace> stored, Map<PartitionId, GroupOffset> committed)
-            implements RedriveEvent {}
+            implements RedriveEvent {
+        /** The letters before this offset were redriven by a client. */
+        long offsetMin(PartitionId letters) {
+            GroupOffset ofGroup = committed.get(letters);
+            // A copy has no epoch to show that its letters were lost, so it counts only where the original is missing.
+            return ofGroup == null || (ofGroup.isCopy() && stored.containsKey(letters)) ? 0 : ofGroup.offset();
+        }
+
+        boolean havePassed(PartitionId letters, LetterPlace place) {
+            return place.offset() < offsetMin(letters)
+                    || (stored.containsKey(letters) && place.isBefore(stored.get(letters)));
+        }
+    }
 
     /** {@code isCopy} is true if a broker has committed the offset, as a copy of its stored position. */
     record GroupOffset(long offset, boolean isCopy) {}

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What a {@link Redrive} needs done next. Each step may be repeated. */
+/** What a {@link RedriveProcedure} needs done next. Each step may be repeated. */
 public sealed interface RedriveStep {
     /** Answered with {@link RedriveEvent.Positions}. */
     record LoadPositions() implements RedriveStep {}
@@ -27,6 +27,14 @@ public sealed interface RedriveStep {
 
     /** Takes letters to the leaders of their records. Answered with {@link RedriveEvent.Offered}. */
     record Offer(PartitionId letters, SortedMap<PartitionId, List<Letter>> bySource) implements RedriveStep {}
+
+    /**
+     * As {@link Offer}, for letters that a user has chosen.
+     *
+     * @param oldestOffset the partition has no letter of the queue before it
+     */
+    record OfferChosen(PartitionId letters, SortedMap<PartitionId, List<Letter>> bySource, long oldestOffset)
+            implements RedriveStep {}
 
     /** Stores that all letters before the place are done. Answered with {@link RedriveEvent.Stored}. */
     record Store(PartitionId letters, LetterPlace next) implements RedriveStep {}

@@ -1,5 +1,7 @@
 package io.lograft.broker.queue.redrive;
 
+import io.lograft.broker.queue.DeadRecord;
+import io.lograft.broker.queue.Letter;
 import io.lograft.model.TopicId;
 import java.util.Optional;
 
@@ -12,4 +14,13 @@ public interface SourceTopics {
 
     /** A topic that exists comes before a deleted one. */
     Optional<Source> named(String name);
+
+    /** A topic of the same name may be a mirror's copy. Its leader compares the record with the letter. */
+    default Optional<Source> of(Letter letter) {
+        return letter.record()
+                .evidence()
+                .flatMap(DeadRecord.Evidence::topicId)
+                .flatMap(this::withId)
+                .or(() -> named(letter.topic()));
+    }
 }

@@ -20,7 +20,9 @@ import io.lograft.proto.v1.QueueLettersOffer;
 import io.lograft.proto.v1.QueueLettersRead;
 import io.lograft.proto.v1.QueuePositionsChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -40,7 +42,9 @@ record ClusterRedriveSteps(QueueContext context, String queue, LeadershipBarrier
                                 : new RedriveEvent.Failed(
                                         ErrorCode.UNAVAILABLE,
                                         "the controller cannot be reached: " + failure.getMessage()));
-            case RedriveStep.Offer offer -> offer(offer);
+            case RedriveStep.Offer offer -> offerAll(offer.letters(), offer.bySource(), OptionalLong.empty());
+            case RedriveStep.OfferChosen offer ->
+                offerAll(offer.letters(), offer.bySource(), OptionalLong.of(offer.oldestOffset()));
             case RedriveStep.Store store -> store(store);
             case RedriveStep.Finish finish -> throw new IllegalStateException("the end of a redrive is no step to run");
         };
@@ -90,12 +94,13 @@ record ClusterRedriveSteps(QueueContext context, String queue, LeadershipBarrier
                 found.getEndOffset());
     }
 
-    private CompletableFuture<RedriveEvent> offer(RedriveStep.Offer offer) {
+    private CompletableFuture<RedriveEvent> offerAll(
+            PartitionId from, Map<PartitionId, List<Letter>> bySource, OptionalLong oldestOffset) {
         CompletableFuture<RedriveEvent.Offered> all =
                 CompletableFuture.completedFuture(new RedriveEvent.Offered(0, 0, Optional.empty()));
-        for (var source : offer.bySource().entrySet()) {
+        for (var source : bySource.entrySet()) {
             all = all.thenCombine(
-                    offer(offer.letters(), source.getKey(), source.getValue()),
+                    offer(from, source.getKey(), source.getValue(), oldestOffset),
                     (sum, one) -> new RedriveEvent.Offered(
                             sum.offered() + one.offered(),
                             sum.skipped() + one.skipped(),
@@ -104,11 +109,13 @@ record ClusterRedriveSteps(QueueContext context, String queue, LeadershipBarrier
         return all.thenApply(offered -> offered);
     }
 
-    private CompletableFuture<RedriveEvent.Offered> offer(PartitionId from, PartitionId source, List<Letter> letters) {
+    private CompletableFuture<RedriveEvent.Offered> offer(
+            PartitionId from, PartitionId source, List<Letter> letters, OptionalLong oldestOffset) {
         QueueLettersOffer.Builder message = QueueLettersOffer.newBuilder()
                 .setTopicId(QueueMessages.bytes(from.topic()))
                 .setPartition(from.partition())
                 .addAllLetters(letters.stream().map(RedriveMessages::message).toList());
+        oldestOffset.ifPresent(message::setOldestLetterOffset);
         return context.peers()
                 .askLeader(QueueMessages.about(queue, source)
                         .setOfferLetters(message)

@@ -1,5 +1,8 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.broker.queue.ChosenLetters;
+import io.lograft.broker.queue.Letter;
+import io.lograft.broker.queue.LetterProgress;
 import io.lograft.broker.queue.LettersTaken;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.model.ErrorCode;
@@ -7,6 +10,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueLettersOffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,10 +26,25 @@ record LetterOffer(AskAboutQueueRequest request, CompletableFuture<AskAboutQueue
 
     private void offer(LoadedPartition loaded, QueueTime time) {
         QueueLettersOffer offer = request.getOfferLetters();
-        Optional<LettersTaken> taken = loaded.redrive(
-                new PartitionId(RedriveMessages.topicId(offer.getTopicId()), offer.getPartition()),
-                offer.getLettersList().stream().map(RedriveMessages::letter).toList(),
-                time);
+        PartitionId from = new PartitionId(RedriveMessages.topicId(offer.getTopicId()), offer.getPartition());
+        List<Letter> letters =
+                offer.getLettersList().stream().map(RedriveMessages::letter).toList();
+        if (!offer.hasOldestLetterOffset()) {
+            report(loaded.redrive(from, letters, time), loaded, time);
+            return;
+        }
+        ChosenLetters chosen = new ChosenLetters(from, letters, offer.getOldestLetterOffset());
+        if (loaded.core.canRemember(chosen)) {
+            report(loaded.redriveChosen(chosen, time), loaded, time);
+        } else {
+            answer.complete(QueueMessages.refusal(
+                    ErrorCode.POLICY_VIOLATION,
+                    "a partition remembers at most " + LetterProgress.CHOSEN_MAX
+                            + " dead letters that were redriven alone; redrive all, or delete old dead letters"));
+        }
+    }
+
+    private void report(Optional<LettersTaken> taken, LoadedPartition loaded, QueueTime time) {
         if (taken.isEmpty()) {
             String obstacle = loaded.obstacle(time);
             answer.complete(QueueMessages.refusal(

@@ -1,6 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.ChosenLetters;
 import io.lograft.broker.queue.DeadRecord;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LettersTaken;
@@ -56,7 +57,7 @@ final class LoadedPartition {
         log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);
         core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
         core.cutAt(loaded.cutOffset());
-        core.loadRedriven(LetterPositions.places(loaded.stored().getRedrivenList()));
+        core.loadRedriven(LetterPositions.progress(loaded.stored().getRedrivenList()));
         writer = new StateWriter(leadership, core, loaded.stored(), wake, fenced);
         deadLetters = new DeadLetterWriter(leadership, core, loaded.stored().getIncarnation(), wake);
         formerLeasesEndMs = loaded.isTakenOver() ? leadership.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
@@ -100,8 +101,16 @@ final class LoadedPartition {
 
     /** See {@link QueuePartition#redrive}. */
     Optional<LettersTaken> redrive(PartitionId from, List<Letter> letters, QueueTime time) {
-        return core.redrive(
-                from, letters, new DeadRecord.Origin(partition.id().topic(), deadLetters.producerId()), time);
+        return core.redrive(from, letters, origin(), time);
+    }
+
+    /** See {@link QueuePartition#redriveChosen}. */
+    Optional<LettersTaken> redriveChosen(ChosenLetters chosen, QueueTime time) {
+        return core.redriveChosen(chosen, origin(), time);
+    }
+
+    private DeadRecord.Origin origin() {
+        return new DeadRecord.Origin(partition.id().topic(), deadLetters.producerId());
     }
 
     void countSent(int bytes) {

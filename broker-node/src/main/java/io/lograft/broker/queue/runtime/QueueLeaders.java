@@ -12,6 +12,7 @@ import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.redrive.ChosenRedrive;
 import io.lograft.broker.queue.redrive.Redrive;
 import io.lograft.broker.queue.redrive.RedriveCursor;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -227,6 +229,12 @@ public final class QueueLeaders implements QueueCoordination {
         return new RedriveRun(core, steps, loop).begin();
     }
 
+    /** Redrives the letters at these offsets of the dead-letter topic's partitions. */
+    public CompletableFuture<RedriveOutcome> redriveChosen(
+            String queue, Map<PartitionId, Set<Long>> letters, RedriveSteps steps) {
+        return new RedriveRun(new ChosenRedrive(letters), steps, loopOf(queue)).begin();
+    }
+
     @Override
     public QueuePolicy policy(String queue) {
         return context.settings().policy(context.image().get(), queue);
@@ -237,8 +245,13 @@ public final class QueueLeaders implements QueueCoordination {
         return context.settings().of(context.image().get(), queue, setting);
     }
 
-    /** In the text format of Prometheus. A queue whose loop is busy for too long is left out. */
+    /** In the text format of Prometheus. */
     public CompletableFuture<String> metrics() {
+        return samples().thenApply(QueueMetrics::text);
+    }
+
+    /** Of the loaded partitions. A queue whose loop is busy for too long is left out. */
+    public CompletableFuture<List<QueueMetrics.Sample>> samples() {
         List<CompletableFuture<List<QueueMetrics.Sample>>> parts = new ArrayList<>();
         for (String name : new TreeSet<>(queues.keySet())) {
             CompletableFuture<List<QueueMetrics.Sample>> part = new CompletableFuture<>();
@@ -246,8 +259,8 @@ public final class QueueLeaders implements QueueCoordination {
             parts.add(part.completeOnTimeout(List.of(), METRICS_WITHIN_MS, TimeUnit.MILLISECONDS));
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(done -> QueueMetrics.text(
-                        parts.stream().flatMap(part -> part.join().stream()).toList()));
+                .thenApply(done ->
+                        parts.stream().flatMap(part -> part.join().stream()).toList());
     }
 
     /** Answers a question of this broker or another. */

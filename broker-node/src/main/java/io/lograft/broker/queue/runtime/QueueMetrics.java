@@ -7,9 +7,9 @@ import io.lograft.model.TopicPartition;
 import java.util.List;
 
 /** The metrics of the queues that this broker has loaded. */
-final class QueueMetrics {
+public final class QueueMetrics {
     /** One partition of a queue. */
-    record Sample(String queue, TopicPartition partition, QueueStatus status) {}
+    public record Sample(String queue, TopicPartition partition, QueueStatus status) {}
 
     private QueueMetrics() {}
 

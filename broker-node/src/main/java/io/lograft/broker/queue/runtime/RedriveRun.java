@@ -1,17 +1,17 @@
 package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.queue.redrive.Redrive;
 import io.lograft.broker.queue.redrive.RedriveOutcome;
+import io.lograft.broker.queue.redrive.RedriveProcedure;
 import io.lograft.broker.queue.redrive.RedriveStep;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Drives a {@link Redrive}, one step at a time.
+ * Drives a {@link RedriveProcedure}, one step at a time.
  *
  * <p>Owned by: its loop.
  */
-public record RedriveRun(Redrive core, RedriveSteps steps, EventLoop loop) {
+public record RedriveRun(RedriveProcedure core, RedriveSteps steps, EventLoop loop) {
     /** Any thread. The future never fails. */
     public CompletableFuture<RedriveOutcome> begin() {
         CompletableFuture<RedriveOutcome> outcome = new CompletableFuture<>();

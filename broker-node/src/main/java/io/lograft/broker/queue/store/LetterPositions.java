@@ -2,12 +2,15 @@ package io.lograft.broker.queue.store;
 
 import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.LetterProgress;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueLetterPosition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Places in partitions of dead letters, to and from their messages. */
 public final class LetterPositions {
@@ -35,5 +38,25 @@ public final class LetterPositions {
         Map<PartitionId, LetterPlace> places = new LinkedHashMap<>();
         messages.forEach(message -> places.put(partition(message), place(message)));
         return places;
+    }
+
+    public static QueueLetterPosition message(PartitionId letters, LetterProgress progress) {
+        QueueLetterPosition.Builder message = message(letters, progress.next()).toBuilder();
+        progress.chosen()
+                .forEach(place -> message.addChosenEpochs(place.epoch()).addChosenOffsets(place.offset()));
+        return message.build();
+    }
+
+    /** In the order of the messages. */
+    public static Map<PartitionId, LetterProgress> progress(List<QueueLetterPosition> messages) {
+        Map<PartitionId, LetterProgress> all = new LinkedHashMap<>();
+        for (QueueLetterPosition message : messages) {
+            SortedSet<LetterPlace> chosen = new TreeSet<>();
+            for (int i = 0; i < message.getChosenOffsetsCount(); i++) {
+                chosen.add(new LetterPlace(message.getChosenEpochs(i), message.getChosenOffsets(i)));
+            }
+            all.put(partition(message), new LetterProgress(place(message), chosen));
+        }
+        return all;
     }
 }

@@ -1,0 +1,90 @@
+package io.lograft.broker.console;
+
+import com.google.gson.stream.JsonReader;
+import io.lograft.broker.schema.DecodedPart;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * A filter on the fields of records that are JSON, or that a schema decodes to it, such as {@code customer.city = "Bern"
+ * and total > 100}. Pure.
+ *
+ * @param alternatives one must hold, with all its conditions; none for a filter that admits all
+ */
+record FieldFilter(List<List<FieldCondition>> alternatives) {
+    /** A larger key or value is not searched, as its text takes several times its size in memory. */
+    static final int BYTES_MAX = 8 << 20;
+
+    /** A key or a value. {@code bytes} may be null. */
+    record Part(ByteBuffer bytes, Supplier<DecodedPart> decoding) {}
+
+    /** {@code obstacle} says why a record that is not admitted could not be searched, or is empty. */
+    record Judgement(boolean isAdmitted, String obstacle) {}
+
+    static FieldFilter parse(String text) {
+        return new FieldFilter(new FieldFilterParser(text).parse());
+    }
+
+    Judgement judge(Part key, Part value) {
+        Document ofKey = new Document(key, "key");
+        Document ofValue = new Document(value, "value");
+        boolean isAdmitted = alternatives.isEmpty()
+                || alternatives.stream()
+                        .anyMatch(all -> all.stream()
+                                .allMatch(condition -> (condition.isOfKey() ? ofKey : ofValue).meets(condition)));
+        return new Judgement(
+                isAdmitted, isAdmitted ? "" : ofValue.obstacle.isEmpty() ? ofKey.obstacle : ofValue.obstacle);
+    }
+
+    /** A part's JSON, which is decoded when the first condition needs it. */
+    private static final class Document {
+        private final Part part;
+        private final String name;
+        private String json;
+        private String obstacle = "";
+
+        Document(Part part, String name) {
+            this.part = part;
+            this.name = name;
+        }
+
+        boolean meets(FieldCondition condition) {
+            if (json == null) {
+                json = text();
+            }
+            if (json.isEmpty()) {
+                return false;
+            }
+            try {
+                return condition.holdsIn(new JsonReader(new StringReader(json)));
+            } catch (IOException malformed) {
+                json = unreadable("is not JSON");
+                return false;
+            }
+        }
+
+        private String text() {
+            if (part.bytes() == null) {
+                return "";
+            }
+            if (part.bytes().remaining() > BYTES_MAX) {
+                return unreadable("has more than " + (BYTES_MAX >> 20) + " MiB");
+            }
+            return switch (part.decoding().get()) {
+                case DecodedPart.Decoded decoded -> decoded.json();
+                case DecodedPart.Undecoded why -> unreadable("cannot be decoded: " + why.reason());
+                case DecodedPart.Plain _ ->
+                    StandardCharsets.UTF_8.decode(part.bytes().duplicate()).toString();
+            };
+        }
+
+        private String unreadable(String why) {
+            obstacle = "the " + name + " " + why;
+            return "";
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.ClusterDescription;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What an operator can do about a broker that is down or drained. Pure. */
+public final class BrokerFindings {
+    private BrokerFindings() {}
+
+    /** In the order in which to do them; none for a broker that takes part. */
+    public static List<String> nextSteps(ClusterDescription cluster, ClusterDescription.Broker broker) {
+        if (!broker.isFenced()) {
+            return broker.isDraining()
+                    ? List.of("Stop it on its machine: lograft broker stop. It takes part again when it restarts.")
+                    : List.of();
+        }
+        List<String> steps = new ArrayList<>();
+        steps.add("Start it again on " + broker.host() + ", or read its log if it is running. It catches up by itself."
+                + " Go on only if it is gone for good.");
+        if (broker.replicaCount() > 0) {
+            steps.add("Move its " + Amount.of(broker.replicaCount(), "replica")
+                    + " to other brokers, and add a broker first if too few are left: lograft broker decommission "
+                    + broker.id());
+        }
+        if (broker.isVoter()) {
+            steps.add(cluster.brokers().stream()
+                    .filter(other -> !other.isFenced() && !other.isVoter())
+                    .findFirst()
+                    .map(spare -> "Let another broker vote in its place: lograft metadata add-voter " + spare.id())
+                    .orElse("Start a new broker, and let it vote in its place: lograft metadata add-voter ID"));
+            steps.add("Remove its vote: lograft metadata remove-voter " + broker.id());
+        }
+        steps.add("Remove it from the cluster's lists: lograft broker forget " + broker.id());
+        return steps;
+    }
+}

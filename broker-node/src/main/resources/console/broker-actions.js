@@ -1,0 +1,91 @@
+// The dialogs that drain and forget a broker, change its part in the metadata quorum, and cancel a move.
+import { el } from "./elements.js";
+import { amount } from "./format.js";
+import { ask } from "./requests.js";
+
+/** @import { Action } from "./actions.js" */
+
+/** Those that fit the broker's state. @param {Answers["broker"]} broker @returns {Action[]} */
+export function brokerActions({ brokerId, state, voter, controller, denial }) {
+  const id = String(brokerId);
+  const isDown = state === "fenced";
+  /** @param {"add-voter" | "remove-voter" | "make-controller"} path @param {string} outcome */
+  const change = (path, outcome) => async () => {
+    await ask(path, { id }, "POST");
+    return `Broker ${id} ${outcome}.`;
+  };
+  /** @type {[boolean, Action][]} */
+  const all = [
+    [
+      !isDown && voter && !controller,
+      {
+        label: "Make controller",
+        title: `Make broker ${id} the controller`,
+        fields: () => [el("p", {}, "Changes of the metadata wait for a moment. Producers and consumers go on.")],
+        run: change("make-controller", "is the controller"),
+      },
+    ],
+    [
+      !isDown && !voter,
+      {
+        label: "Add voter",
+        title: `Make broker ${id} a voter`,
+        fields: () => [
+          el("p", {}, "It joins the metadata quorum. Add it to metadata.voters in each broker's file afterwards."),
+        ],
+        run: change("add-voter", "is a voter"),
+      },
+    ],
+    [
+      voter,
+      {
+        label: "Remove voter",
+        title: `Remove the vote of broker ${id}`,
+        warning:
+          "The metadata quorum gets smaller. Remove the broker from metadata.voters in each broker's file afterwards.",
+        run: change("remove-voter", "is no longer a voter"),
+      },
+    ],
+    [
+      state === "live",
+      {
+        label: "Drain",
+        title: `Drain broker ${id}`,
+        warning: "The broker hands over its partitions and leaves their in-sync sets. Only its restart undoes this.",
+        run: async () => {
+          const { isComplete, leadershipsLeft } = await ask("drain-broker", { id }, "POST");
+          return isComplete
+            ? `Broker ${id} is drained.`
+            : `Broker ${id} is draining, and still leads ${amount(leadershipsLeft, "partition")}.`;
+        },
+      },
+    ],
+    [
+      isDown,
+      {
+        label: "Forget",
+        title: `Forget broker ${id}`,
+        warning: "The broker is removed from the cluster's lists. It must have no replicas and no vote.",
+        typed: id,
+        run: async () => {
+          await ask("forget-broker", { id }, "POST");
+          location.hash = "cluster";
+          return `Broker ${id} is forgotten.`;
+        },
+      },
+    ],
+  ];
+  return all.filter(([fits]) => fits).map(([, what]) => ({ ...what, denial }));
+}
+
+/** @param {Move} move @param {Denial} denial @returns {Action} */
+export const cancelMove = ({ topic, partition, formerReplicas }, denial) => ({
+  label: "Cancel move",
+  title: `Cancel the move of ${topic}-${partition}`,
+  denial,
+  warning: `The partition stays on broker ${formerReplicas.join(", ")}. What was copied so far is deleted.`,
+  run: async () => {
+    await ask("cancel-move", { topic, partition: String(partition) }, "POST");
+    return `The move of ${topic}-${partition} is cancelled.`;
+  },
+});

@@ -1,0 +1,96 @@
+// The dialogs that pause, resume, end and delete a mirror.
+import { el } from "./elements.js";
+import { amount } from "./format.js";
+import { ask } from "./requests.js";
+
+/** @import { Action } from "./actions.js" */
+
+/** Those that fit the mirror's state. @param {Answers["mirror"]} answer @returns {Action[]} */
+export function mirrorActions({ name: mirror, state, failedPartitionCount, denial }) {
+  /** @param {"pause-mirror" | "resume-mirror"} path @param {string} outcome */
+  const change = (path, outcome) => async () => {
+    await ask(path, { mirror }, "POST");
+    return `Mirror ${mirror} is ${outcome}.`;
+  };
+  const isEnded = state === "ended";
+  /** @type {[boolean, Action][]} */
+  const all = [
+    [
+      state === "running",
+      {
+        label: "Pause",
+        title: `Pause mirror ${mirror}`,
+        fields: () => [el("p", {}, "Copying stops, and the topics stay read-only. Retention goes on at the source.")],
+        run: change("pause-mirror", "paused"),
+      },
+    ],
+    [
+      !isEnded && (state === "paused" || failedPartitionCount > 0),
+      {
+        label: "Resume",
+        title: `Resume mirror ${mirror}`,
+        fields: () => [el("p", {}, "Copying continues, and failed partitions are checked again.")],
+        run: change("resume-mirror", "resumed"),
+      },
+    ],
+    [
+      !isEnded,
+      {
+        label: "Promote",
+        title: `Promote mirror ${mirror}`,
+        warning:
+          "Stop the source's producers first. When everything is copied, all topics become writable here. This cannot be undone.",
+        typed: mirror,
+        run: async () => ending(mirror, await ask("promote-mirror", { mirror }, "POST")),
+      },
+    ],
+    [
+      !isEnded,
+      {
+        label: "Fail over",
+        title: `Fail over mirror ${mirror}`,
+        warning:
+          "All topics become writable here at once. Records that were not copied yet are missing. This cannot be undone.",
+        typed: mirror,
+        run: async () => ending(mirror, await ask("fail-over-mirror", { mirror }, "POST")),
+      },
+    ],
+    [
+      true,
+      {
+        label: "Delete",
+        title: `Delete mirror ${mirror}`,
+        warning: "The mirror is removed, and its topics stay. It must have no read-only topics.",
+        run: async () => {
+          await ask("delete-mirror", { mirror }, "POST");
+          location.hash = "mirrors";
+          return `Mirror ${mirror} is deleted.`;
+        },
+      },
+    ],
+  ];
+  return all.filter(([fits]) => fits).map(([, what]) => ({ ...what, denial }));
+}
+
+/** What the operator must still do stays in a dialog until it is closed. @param {string} mirror @param {MirrorEnding} ended @returns {string | Action} */
+function ending(mirror, { partitions, notes, groupsAtRisk }) {
+  const outcome = `Mirror ${mirror} has made ${amount(partitions.length, "partition")} writable.`;
+  const items = [
+    ...groupsAtRisk.map(({ group, command }) =>
+      el(
+        "li",
+        {},
+        `Group ${group} could skip records. Before its consumers start, run on this cluster: `,
+        el("code", {}, command),
+      ),
+    ),
+    ...notes.map((note) => el("li", {}, note)),
+  ];
+  if (items.length === 0) return outcome;
+  return {
+    label: "Done",
+    title: outcome,
+    fields: () => [el("ul", { class: "banner warn" }, ...items)],
+    run: async () => outcome,
+  };
+}
