@@ -81,6 +81,7 @@ export function brokerActions({ brokerId, state, voter, controller, denial }) {
 /** @param {Move} move @param {Denial} denial @returns {Action} */
 export const cancelMove = ({ topic, partition, formerReplicas }, denial) => ({
   label: "Cancel move",
+  confirm: "Stop moving",
   title: `Cancel the move of ${topic}-${partition}`,
   denial,
   warning: `The partition stays on broker ${formerReplicas.join(", ")}. What was copied so far is deleted.`,
