@@ -5,6 +5,8 @@
 set -eu
 
 modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml
+# Kafka's client loads Kerberos classes for every SASL mechanism. The other two are for signing in with Kerberos.
+modules=$modules,java.security.jgss,jdk.security.auth,jdk.security.jgss
 modules=$modules,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
 # Not --strip-debug, which needs binutils.
 "$1/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \

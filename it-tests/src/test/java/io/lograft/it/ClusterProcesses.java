@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -61,6 +62,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     private boolean speaksKafka;
     private OptionalInt openFilesMax = OptionalInt.empty();
     private int firstId = 1;
+    private Optional<Path> javaHome = Optional.empty();
     private final Map<Integer, List<String>> classOptions = new HashMap<>();
     private final Map<Integer, List<String>> ownSettings = new HashMap<>();
     private final Map<Integer, Map<String, String>> environments = new HashMap<>();
@@ -155,6 +157,11 @@ public final class ClusterProcesses implements AfterEachCallback {
     public ClusterProcesses withKafka() {
         speaksKafka = true;
         return this;
+    }
+
+    /** Brokers that start from now on run on this Java, not on that of the tests. */
+    public void runOn(Path otherJavaHome) {
+        javaHome = Optional.of(otherJavaHome);
     }
 
     /** The brokers run under this {@code ulimit -n}. */
@@ -331,7 +338,10 @@ public final class ClusterProcesses implements AfterEachCallback {
             List<String> command = new ArrayList<>(isOnHosts ? hosts.prefix(id) : List.of());
             openFilesMax.ifPresent(
                     limit -> command.addAll(List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh")));
+            int program = command.size();
             command.addAll(command(classOptions.getOrDefault(id, todaysBroker()), arguments(id)));
+            javaHome.ifPresent(
+                    java -> command.set(program, java.resolve("bin/java").toString()));
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectInput(new File("/dev/null"))

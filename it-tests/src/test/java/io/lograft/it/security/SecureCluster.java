@@ -41,11 +41,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 
-/** Two brokers that require security, their administrator, and an issuer of tokens. */
+/** Brokers that require security, their administrator, and an issuer of tokens. */
 final class SecureCluster implements AutoCloseable {
     static final String PASSWORD = "pä55 \"word\", with: all=sorts\\";
 
-    final ClusterProcesses brokers = new ClusterProcesses(2).withKafka();
+    final ClusterProcesses brokers;
     final Path root;
     final SecurityDirectory files;
     final Operator operator;
@@ -59,7 +59,13 @@ final class SecureCluster implements AutoCloseable {
     private Lograft admin;
 
     SecureCluster(Path root) throws IOException, JOSEException {
+        this(root, 2);
+    }
+
+    /** With one broker or two. */
+    SecureCluster(Path root, int count) throws IOException, JOSEException {
         this.root = root;
+        brokers = new ClusterProcesses(count).withKafka();
         files = new SecurityDirectory(root.resolve("security"));
         operator = new Operator(brokers, files.root().toString());
     }
@@ -72,7 +78,7 @@ final class SecureCluster implements AutoCloseable {
                 "security.dir=" + files.root(),
                 "security.audit.file=/dev/stdout",
                 "offsets.topic.num.partitions=1",
-                "offsets.topic.replication.factor=2",
+                "offsets.topic.replication.factor=" + brokers.ids().size(),
                 "share.coordinator.state.topic.num.partitions=1",
                 "logging.level=info,io.lograft=debug",
                 "sasl.oauthbearer.jwks.endpoint.url=http://127.0.0.1:"

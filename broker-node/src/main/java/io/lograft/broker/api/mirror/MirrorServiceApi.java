@@ -89,7 +89,7 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
     }
 
     /** The thread has no caller in its context, so its calls to other brokers are made as this broker. */
-    private <R> void serve(StreamObserver<R> client, Callable<R> work) {
+    <R> void serve(StreamObserver<R> client, Callable<R> work) {
         if (!places.tryAcquire()) {
             client.onError(GrpcErrors.exception(
                     ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker"));
@@ -101,7 +101,8 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
                 client.onCompleted();
             } catch (MirrorException refused) {
                 client.onError(GrpcErrors.exception(refused.code(), refused.getMessage()));
-            } catch (Exception unforeseen) {
+            } catch (Exception | Error unforeseen) {
+                // An Error too, such as that of a class which the source's way to sign in needs.
                 LOG.warn("a call about a mirror failed", unforeseen);
                 client.onError(
                         GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed; the broker's log has the cause"));

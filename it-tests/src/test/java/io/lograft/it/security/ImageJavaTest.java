@@ -1,0 +1,202 @@
+package io.lograft.it.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.HttpServer;
+import io.lograft.client.Credentials;
+import io.lograft.client.Lograft;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Operator;
+import io.lograft.it.Shell;
+import io.lograft.it.remote.S3Program;
+import io.lograft.it.remote.S3Server;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The image's Java has only some modules, and a missing one shows only when its class is first needed. So each feature
+ * is used once on it: by a secure broker with S3, by an open one with a directory that mirrors it, and by commands.
+ */
+@Tag("packaging")
+class ImageJavaTest {
+    private static final Duration COMMAND_MAX = Duration.ofMinutes(4);
+
+    /** A registry's answers for the schemas 1 to 3. */
+    private static final List<String> SCHEMAS = List.of("""
+            {"schema": "{'type': 'record', 'name': 'A', 'fields': [{'name': 'avro', 'type': 'string'}]}"}
+            """, """
+            {"schemaType": "PROTOBUF", "schema": "syntax = 'proto3'; message P { string proto = 1; }"}
+            """, """
+            {"schemaType": "JSON", "schema": "{'type': 'object'}"}
+            """);
+
+    /** A record for each of them, whose only field is "hi". */
+    private static final List<String> RECORDS =
+            List.of("0000000001046869", "0000000002000a026869", "00000000037b226a736f6e223a226869227d");
+
+    private static Path java;
+
+    @RegisterExtension
+    final S3Server s3 = new S3Server(S3Program.S3PROXY);
+
+    @RegisterExtension
+    final ClusterProcesses copy = new ClusterProcesses(1);
+
+    @TempDir
+    Path directory;
+
+    private Shell shell;
+
+    @BeforeAll
+    static void makeJava(@TempDir Path parent) throws Exception {
+        java = parent.resolve("java");
+        Shell.inRoot()
+                .run(COMMAND_MAX, "docker/java-runtime.sh", System.getProperty("java.home"), java.toString())
+                .orFail();
+    }
+
+    @Test
+    void hasTheModulesThatOurJarsAndKafkasClientReferTo() throws Exception {
+        String jdeps = "cd cli/target/dist/lib && \"$0/bin/jdeps\" --multi-release 25 --ignore-missing-deps"
+                + " --print-module-deps lograft-*.jar *kafka-clients*.jar";
+        String needed = Shell.inRoot()
+                .run(COMMAND_MAX, "sh", "-c", jdeps, System.getProperty("java.home"))
+                .orFail();
+        String present = Shell.inRoot()
+                .run(COMMAND_MAX, java + "/bin/java", "--list-modules")
+                .orFail();
+
+        assertThat(present.lines().map(line -> line.replaceFirst("@.*", "")))
+                .contains(needed.strip().split(",", -1));
+    }
+
+    @Test
+    void runsEachFeature() throws Exception {
+        s3.start(directory);
+        HttpServer registry = registry();
+        try (SecureCluster source = new SecureCluster(Files.createDirectory(directory.resolve("source")), 1)) {
+            source.brokers.runOn(java);
+            source.brokers.configure(1, s3.settings("transaction.state.log.num.partitions=1"));
+            source.start();
+            shell = Shell.asBuilt()
+                    .with("LOGRAFT_JAVA_HOME", java.toString())
+                    .with("LOGRAFT_AOT", "off")
+                    .with("LOGRAFT_BOOTSTRAP", source.brokers.bootstrap())
+                    .with("LOGRAFT_SECURITY", source.files.root().toString());
+            source.operator.runs(
+                    "topic create orders -p 1 -c remote.storage.enable=true -c remote.upload.interval.ms=1000");
+
+            writeWithAToken(source);
+            assertUploaded(source.operator);
+            transactionsAndQueues(source.operator);
+            Path settings = signInWithKafkasCommand(source);
+            mirror(source, settings, "http://127.0.0.1:" + registry.getAddress().getPort());
+            assertUploaded(new Operator(copy));
+            decodeInCommandAndConsole();
+
+            assertThat(source.brokers.said(1) + copy.said(1)).doesNotContain("NoClassDefFoundError");
+        } finally {
+            registry.stop(0);
+        }
+    }
+
+    private static HttpServer registry() throws Exception {
+        HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        for (int id = 1; id <= SCHEMAS.size(); id++) {
+            String answer = SCHEMAS.get(id - 1).replace("'", "\\\"");
+            registry.createContext("/schemas/ids/" + id, HttpHandlers.of(200, new Headers(), answer));
+        }
+        registry.start();
+        return registry;
+    }
+
+    private static void writeWithAToken(SecureCluster source) throws Exception {
+        source.operator.runs("security grant bearer write topic:orders");
+        String token = source.token("bearer", Duration.ofHours(1));
+        try (Lograft cluster = source.connect(Credentials.of(source.stranger()).withToken(() -> token))) {
+            for (String value : RECORDS) {
+                cluster.producer()
+                        .send(ProducerRecord.of("orders", HexFormat.of().parseHex(value)))
+                        .join();
+            }
+        }
+    }
+
+    private static void assertUploaded(Operator operator) {
+        operator.sees("storage status orders -o json", "\"remoteEnd\":3");
+        assertThat(operator.runs("storage verify")).containsPattern("[1-9]\\d* intact object");
+    }
+
+    private void transactionsAndQueues(Operator operator) throws Exception {
+        run("bin/lograft perf produce jobs --create -p 1 --records 2 --size 20 --transactional-id once");
+        operator.runs("queue create work --topic jobs");
+        Path done = directory.resolve("done");
+        run("bin/lograft queue work work --until-empty -- sh -c 'echo job >> " + done + "'");
+        assertThat(done).hasContent("job\njob\n");
+    }
+
+    /** Returns the client.properties of a new user, which signs in by SCRAM over TLS. */
+    private Path signInWithKafkasCommand(SecureCluster source) throws Exception {
+        Path files = directory.resolve("mirrors");
+        run("bin/lograft security user add mirror --generate --out " + files);
+        source.operator.runs("security grant mirror all topic:orders");
+        source.operator.runs("security grant mirror describe cluster");
+        Path settings = files.resolve("client.properties");
+        assertThat(run("bin/kafka-acls.sh --list --bootstrap-server " + source.brokers.kafkaBootstrap()
+                        + " --command-config " + settings))
+                .contains("User:mirror");
+        return settings;
+    }
+
+    private void mirror(SecureCluster source, Path settings, String registry) throws Exception {
+        Files.writeString(
+                settings, "bootstrap.servers=" + source.brokers.kafkaBootstrap() + "\n", StandardOpenOption.APPEND);
+        copy.runOn(java);
+        copy.start(
+                directory.resolve("copy"),
+                "mirror.config.dir=" + settings.getParent(),
+                "schema.registry.url=" + registry,
+                "log.remote.storage.enable=true",
+                "remote.storage.url=file://" + Files.createDirectory(directory.resolve("store")));
+        shell = shell.with("LOGRAFT_BOOTSTRAP", copy.bootstrap()).with("LOGRAFT_SECURITY", "");
+        run("bin/lograft mirror create old --topic orders --from-config client.properties --from "
+                + source.brokers.kafkaBootstrap());
+        new Operator(copy).sees("topic describe orders", "orders");
+    }
+
+    private void decodeInCommandAndConsole() throws Exception {
+        assertThat(run("bin/lograft consume orders --from-beginning --until-end --decode")
+                        .replace(" ", ""))
+                .contains("\"avro\":\"hi\"", "\"proto\":\"hi\"", "\"json\":\"hi\"");
+        assertThat(console("")).contains("<html");
+        assertThat(console("api/records?topic=orders")).contains("avro", "proto");
+    }
+
+    private String console(String path) throws Exception {
+        try (InputStream page =
+                URI.create("http://" + copy.httpAddress(1) + "/" + path).toURL().openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private String run(String line) throws Exception {
+        return shell.run(COMMAND_MAX, "sh", "-c", line).orFail();
+    }
+}
