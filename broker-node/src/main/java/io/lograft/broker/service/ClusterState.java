@@ -1,5 +1,6 @@
 package io.lograft.broker.service;
 
+import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
@@ -22,4 +23,9 @@ public interface ClusterState {
 
     /** Brokers that this broker's {@code metadata.voters} names, ascending. */
     List<BrokerId> configuredVoters();
+
+    /** The address that this broker's {@code advertised.external.addresses} has for a broker. */
+    default Optional<BrokerAddress> externalAddress(BrokerId broker) {
+        return Optional.empty();
+    }
 }

@@ -15,6 +15,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 /** A cluster of three brokers whose metadata are in this object; commands are carried out at once. */
 public final class ClusterFixture implements ClusterState, CommandSubmitter {
     public final List<MetadataCommand> commands = new ArrayList<>();
+    public final Map<BrokerId, BrokerAddress> external = new TreeMap<>();
     private volatile ClusterImage image = ClusterImage.empty();
     public volatile Optional<BrokerId> controller = Optional.of(new BrokerId(1));
 
@@ -57,6 +59,11 @@ public final class ClusterFixture implements ClusterState, CommandSubmitter {
         PartitionId partition = new PartitionId(image.topics().iterator().next().id(), 0);
         carryOut(new MetadataCommand.UnfenceBroker(
                 image.brokers().get(broker).ref(), List.of(new LostReplica(partition, LostReplica.Cause.DISK, -1, 0))));
+    }
+
+    @Override
+    public Optional<BrokerAddress> externalAddress(BrokerId broker) {
+        return Optional.ofNullable(external.get(broker));
     }
 
     public void fence(int id) {

@@ -18,7 +18,13 @@ public record ClusterView(
     public static final ClusterView EMPTY = new ClusterView("", 0, -1, Map.of(), Map.of());
 
     /** A broker's address as it told it, and its rack, which is empty for none. */
-    public record Broker(int id, String host, int port, boolean isFenced, String rack) {
+    public record Broker(
+            int id, String host, int port, boolean isFenced, String rack, Optional<ServerAddress> external) {
+        /** Without an address for clients outside the brokers' network. */
+        public Broker(int id, String host, int port, boolean isFenced, String rack) {
+            this(id, host, port, isFenced, rack, Optional.empty());
+        }
+
         /** Without a rack. */
         public Broker(int id, String host, int port, boolean isFenced) {
             this(id, host, port, isFenced, "");

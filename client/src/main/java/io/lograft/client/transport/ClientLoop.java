@@ -95,7 +95,7 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
-        return security.applyTo(Http2Tuning.applyTo(HostChannels.to(address.host(), address.port()), sockets))
+        return security.applyTo(Http2Tuning.applyTo(HostChannels.ofClient(address.host(), address.port()), sockets))
                 .eventLoopGroup(group)
                 .userAgent(userAgent())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)

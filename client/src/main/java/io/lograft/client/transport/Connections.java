@@ -7,6 +7,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.ExternalAddresses;
 import io.lograft.client.core.ServerAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One channel per address, and the way to each broker: to the address that metadata name; where that cannot be
- * connected, through a connected bootstrap broker, which relays calls of {@code relay.<broker id>.<service>/<method>}.
+ * One channel per address, and the way to each broker: to its {@link ExternalAddresses external address}, or to
+ * the one that it advertises; where neither can be connected, through a connected broker,
+ * which relays calls of {@code relay.<broker id>.<service>/<method>}.
  * An address that failed is tried again by the calls that follow, at most once per {@link #RETRY_AFTER_MS}; until it
  * connects they are relayed. Owned by: client loop.
  */
@@ -30,6 +32,7 @@ public final class Connections {
     private final Map<ServerAddress, Link> links = new LinkedHashMap<>();
     private final Map<String, MethodDescriptor<?, ?>> relayed = new HashMap<>();
     private ClusterView view = ClusterView.EMPTY;
+    private Map<Integer, ServerAddress> external = Map.of();
     private boolean isClosed;
 
     /** A channel, the broker that answered on it (-1 if not known), and when it was last told to reconnect. */
@@ -54,6 +57,10 @@ public final class Connections {
             return false;
         }
 
+        private boolean hasFailed() {
+            return channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE;
+        }
+
         private boolean isReady() {
             return channel.getState(false) == ConnectivityState.READY;
         }
@@ -67,6 +74,7 @@ public final class Connections {
 
     void viewChanged(ClusterView newView) {
         view = newView;
+        external = ExternalAddresses.of(bootstrap, newView.brokers().values());
     }
 
     /** Notes which broker answered on the channel of an address. */
@@ -78,12 +86,26 @@ public final class Connections {
     List<ServerAddress> candidates() {
         List<ServerAddress> addresses = new ArrayList<>(bootstrap);
         for (ClusterView.Broker broker : view.brokers().values()) {
-            ServerAddress address = new ServerAddress(broker.host(), broker.port());
-            if (!broker.isFenced() && !addresses.contains(address)) {
-                addresses.add(address);
+            if (!broker.isFenced()) {
+                addressesOf(broker).stream()
+                        .filter(address -> !addresses.contains(address))
+                        .forEachOrdered(addresses::add);
             }
         }
         return addresses;
+    }
+
+    /**
+     * The advertised address comes last, and only after the external one has failed, as a name that does not resolve
+     * can take seconds. It is needed inside a container, where {@code localhost:7400} looks like an external address.
+     */
+    private List<ServerAddress> addressesOf(ClusterView.Broker broker) {
+        ServerAddress advertised = new ServerAddress(broker.host(), broker.port());
+        ServerAddress outside = external.get(broker.id());
+        if (outside == null) {
+            return List.of(advertised);
+        }
+        return link(outside).hasFailed() ? List.of(outside, advertised) : List.of(outside);
     }
 
     /** The channel of an address; an unreachable one starts to connect again. */
@@ -113,13 +135,17 @@ public final class Connections {
 
     private <Q, R> ClientCall<Q, R> route(int brokerId, MethodDescriptor<Q, R> method, CallOptions options) {
         ClusterView.Broker broker = view.brokers().get(brokerId);
-        Link direct = broker == null ? null : link(new ServerAddress(broker.host(), broker.port()));
-        if (direct != null && direct.isReachable(ClientLoop.nowMs())) {
-            return direct.channel.newCall(method, options);
+        List<Link> direct = broker == null
+                ? List.of()
+                : addressesOf(broker).stream().map(this::link).toList();
+        for (Link link : direct) {
+            if (link.isReachable(ClientLoop.nowMs())) {
+                return link.channel.newCall(method, options);
+            }
         }
         Link other = null;
         for (Link link : links.values()) {
-            if (link != direct && link.isReady()) {
+            if (!direct.contains(link) && link.isReady()) {
                 if (link.brokerId == brokerId) {
                     return link.channel.newCall(method, options);
                 }
@@ -130,7 +156,7 @@ public final class Connections {
         if (other != null && isAlive) {
             return other.channel.newCall(relayed(brokerId, method), options);
         }
-        return (direct == null ? link(bootstrap.get(0)) : direct).channel.newCall(method, options);
+        return (direct.isEmpty() ? link(bootstrap.get(0)) : direct.get(0)).channel.newCall(method, options);
     }
 
     @SuppressWarnings("unchecked") // The map's key names the method, and with it its types.

@@ -1,6 +1,13 @@
 package io.lograft.client.transport;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.MethodDescriptor;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
@@ -8,14 +15,19 @@ import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.model.HostAlias;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Begins the channels of clients and brokers, also to hosts with an underscore, which gRPC's resolver refuses. */
+/**
+ * Begins the channels of clients and brokers. It has a resolver of its own, because gRPC's refuses hosts with an
+ * underscore, and logs a stack trace for a name that does not resolve.
+ */
 public final class HostChannels {
     private static final String SCHEME = "lograft-alias";
 
@@ -23,9 +35,43 @@ public final class HostChannels {
 
     /** Throws IllegalArgumentException for a text that is no host. */
     public static NettyChannelBuilder to(String host, int port) {
-        return host.contains("_")
-                ? NettyChannelBuilder.forTarget(Aliases.target(host, port))
-                : NettyChannelBuilder.forAddress(host, port);
+        return host.contains("_") ? lookedUp(host, port) : NettyChannelBuilder.forAddress(host, port);
+    }
+
+    /** Logs nothing for an unknown name. That is normal for a client outside the brokers' network, whose calls are relayed. */
+    static NettyChannelBuilder ofClient(String host, int port) {
+        boolean isLiteral = host.contains(":") || host.matches("[0-9.]+");
+        return isLiteral ? NettyChannelBuilder.forAddress(host, port) : lookedUp(host, port);
+    }
+
+    private static NettyChannelBuilder lookedUp(String host, int port) {
+        return NettyChannelBuilder.forTarget(Aliases.target(host, port)).intercept(new UnknownHost(host));
+    }
+
+    /** Names the host in the failure that gRPC gives a call when the lookup has found no address. */
+    private record UnknownHost(String host) implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void start(ClientCall.Listener<R> listener, io.grpc.Metadata headers) {
+                    super.start(
+                            new SimpleForwardingClientCallListener<>(listener) {
+                                @Override
+                                public void onClose(Status status, io.grpc.Metadata trailers) {
+                                    super.onClose(explained(status), trailers);
+                                }
+                            },
+                            headers);
+                }
+            };
+        }
+
+        private Status explained(Status status) {
+            return String.valueOf(status.getDescription()).startsWith("NameResolver returned no usable address")
+                    ? status.withDescription("Unable to resolve host " + host)
+                    : status;
+        }
     }
 
     /** Registers itself with gRPC when the first such host is used. */
@@ -65,6 +111,7 @@ public final class HostChannels {
         private final URI target;
         private final Args args;
         private Listener2 listener;
+        private boolean isLooking;
 
         private Lookup(URI target, Args args) {
             this.target = target;
@@ -82,13 +129,21 @@ public final class HostChannels {
             refresh();
         }
 
+        /** gRPC calls this in its synchronization context, which therefore owns {@code isLooking}. */
         @Override
         public void refresh() {
+            if (isLooking) {
+                return;
+            }
+            isLooking = true;
             args.getOffloadExecutor().execute(() -> {
                 ResolutionResult result = ResolutionResult.newBuilder()
                         .setAddressesOrError(addresses())
                         .build();
-                args.getSynchronizationContext().execute(() -> listener.onResult2(result));
+                args.getSynchronizationContext().execute(() -> {
+                    isLooking = false;
+                    listener.onResult2(result);
+                });
             });
         }
 
@@ -98,13 +153,20 @@ public final class HostChannels {
             String host = HostAlias.host(authority.substring(0, colon));
             int port = Integer.parseInt(authority.substring(colon + 1));
             try {
+                SocketAddress proxy = args.getProxyDetector().proxyFor(InetSocketAddress.createUnresolved(host, port));
+                if (proxy != null) {
+                    return StatusOr.fromValue(List.of(new EquivalentAddressGroup(proxy)));
+                }
                 return StatusOr.fromValue(Stream.of(InetAddress.getAllByName(host))
                         .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                         .toList());
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException unknown) {
+                // Without an address the calls fail, and gRPC looks again later. It would log an error with its trace.
+                return StatusOr.fromValue(List.of());
+            } catch (IOException | RuntimeException failed) {
                 return StatusOr.fromStatus(Status.UNAVAILABLE
                         .withDescription("Unable to resolve host " + host)
-                        .withCause(e));
+                        .withCause(failed));
             }
         }
 

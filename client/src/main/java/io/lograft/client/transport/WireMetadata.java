@@ -2,6 +2,7 @@ package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.MetadataUpdate;
+import io.lograft.client.core.ServerAddress;
 import io.lograft.proto.v1.BrokerDescription;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
@@ -11,6 +12,7 @@ import io.lograft.proto.v1.WatchMetadataResponse;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Metadata messages as the core's values. Pure. */
@@ -41,8 +43,17 @@ final class WireMetadata {
 
     private static ClusterView.Broker broker(BrokerDescription message) {
         BrokerEndpoint endpoint = message.getEndpoint();
+        BrokerEndpoint outside = message.getExternalEndpoint();
+        Optional<ServerAddress> external = message.hasExternalEndpoint()
+                ? Optional.of(new ServerAddress(outside.getHost(), outside.getPort()))
+                : Optional.empty();
         return new ClusterView.Broker(
-                endpoint.getBrokerId(), endpoint.getHost(), endpoint.getPort(), message.getFenced(), message.getRack());
+                endpoint.getBrokerId(),
+                endpoint.getHost(),
+                endpoint.getPort(),
+                message.getFenced(),
+                message.getRack(),
+                external);
     }
 
     private static ClusterView.Topic topic(TopicDescription message) {

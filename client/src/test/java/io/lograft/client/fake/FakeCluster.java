@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -41,6 +42,7 @@ public final class FakeCluster implements AutoCloseable {
     private final Random ids = new Random(42);
     private Function<TopicPartition, Fault> faults = partition -> Fault.NONE;
     private Set<Integer> takingNoGaps = Set.of();
+    private final Map<Integer, Integer> externalPorts = new ConcurrentHashMap<>();
     private boolean isHidingAddresses;
     /** What fetch positions said of the last record read, in the order in which they came. */
     public final List<Integer> lastReadEpochs = new CopyOnWriteArrayList<>();
@@ -173,6 +175,17 @@ public final class FakeCluster implements AutoCloseable {
         changed();
     }
 
+    /** From now on metadata say that clients outside reach the broker at the port of localhost that it listens at. */
+    public synchronized void publish(int broker) {
+        publish(broker, broker(broker).port());
+    }
+
+    /** The same with any port. */
+    public synchronized void publish(int broker, int port) {
+        externalPorts.put(broker, port);
+        changed();
+    }
+
     /** These brokers do not know yet that all of the cluster understand what is said of sequences beside a batch. */
     public synchronized void takeNoGaps(Set<Integer> brokers) {
         takingNoGaps = Set.copyOf(brokers);
@@ -296,7 +309,12 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     private BrokerDescription describe(FakeBroker broker) {
-        return BrokerDescription.newBuilder().setEndpoint(endpoint(broker)).build();
+        BrokerDescription.Builder description = BrokerDescription.newBuilder().setEndpoint(endpoint(broker));
+        if (externalPorts.containsKey(broker.id())) {
+            description.setExternalEndpoint(
+                    endpoint(broker).toBuilder().setHost("localhost").setPort(externalPorts.get(broker.id())));
+        }
+        return description.build();
     }
 
     synchronized BrokerEndpoint endpoint(int broker) {

@@ -109,6 +109,12 @@ public final class SettingTable {
             .described("The address at which others reach the gRPC listener. The default is the address of that"
                     + " listener, with the host name of this machine if it listens on all interfaces.");
 
+    public static final Setting<String> EXTERNAL_ADDRESSES = broker(
+                    NETWORK, "advertised.external.addresses", list("ID@HOST:PORT for each broker, with commas between"))
+            .described("The addresses at which clients outside the brokers' network reach the gRPC listeners, such as"
+                    + " the ports that containers publish. Give each broker the same list. An SDK or command that"
+                    + " bootstraps from one of them uses all of them.");
+
     public static final Setting<String> ADVERTISED_LISTENERS = broker(
                     NETWORK,
                     "advertised.listeners",

@@ -2,6 +2,7 @@ package io.lograft.broker.api.metadata;
 
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
@@ -23,11 +24,11 @@ public final class ImageMessages {
 
     /** The description without its counts. */
     static BrokerDescription.Builder broker(BrokerImage broker, ClusterState state) {
-        return BrokerDescription.newBuilder()
-                .setEndpoint(BrokerEndpoint.newBuilder()
-                        .setBrokerId(broker.id().value())
-                        .setHost(broker.address().host())
-                        .setPort(broker.address().port()))
+        BrokerDescription.Builder description = BrokerDescription.newBuilder();
+        state.externalAddress(broker.id())
+                .ifPresent(address -> description.setExternalEndpoint(endpoint(broker.id(), address)));
+        return description
+                .setEndpoint(endpoint(broker.id(), broker.address()))
                 .setFenced(broker.fenced())
                 .setBrokerEpoch(broker.epoch())
                 .setIsVoter(state.voters().contains(broker.id()))
@@ -37,6 +38,13 @@ public final class ImageMessages {
                 .setRack(state.image().rack(broker.id()))
                 .setOfflineDirectories(broker.directories().offlineIds().size())
                 .setFullDirectories(broker.directories().full().size());
+    }
+
+    private static BrokerEndpoint.Builder endpoint(BrokerId broker, BrokerAddress address) {
+        return BrokerEndpoint.newBuilder()
+                .setBrokerId(broker.value())
+                .setHost(address.host())
+                .setPort(address.port());
     }
 
     static TopicSummary summary(TopicImage topic) {

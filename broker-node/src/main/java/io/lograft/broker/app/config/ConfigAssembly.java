@@ -86,7 +86,13 @@ final class ConfigAssembly {
         Optional<HostPort> given = values.optional(ConfigKeys.ADVERTISED_ADDRESS);
         HostPort advertised = given.isPresent() ? given.get() : new HostPort(reachableHost(grpc), grpc.port());
         return new NetworkConfig(
-                grpc, listeners.raft(), listeners.http(), advertised, kafka(listeners.kafka()), connections());
+                grpc,
+                listeners.raft(),
+                listeners.http(),
+                advertised,
+                values.optional(ConfigKeys.EXTERNAL_ADDRESSES).orElse(Map.of()),
+                kafka(listeners.kafka()),
+                connections());
     }
 
     private ConnectionConfig connections() throws ConfigException {

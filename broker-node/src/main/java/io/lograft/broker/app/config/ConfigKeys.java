@@ -24,6 +24,8 @@ final class ConfigKeys {
     static final Setting<List<HostPort>> ADVERTISED_LISTENERS =
             SettingTable.ADVERTISED_LISTENERS.readAs(ConfigKeys::advertised);
     static final Setting<HostPort> ADVERTISED_ADDRESS = SettingTable.ADVERTISED_ADDRESS.readAs(ConfigKeys::remote);
+    static final Setting<Map<BrokerId, HostPort>> EXTERNAL_ADDRESSES =
+            SettingTable.EXTERNAL_ADDRESSES.readAs(ConfigKeys::addressesByBroker);
     static final Setting<Map<String, Integer>> CONNECTIONS_PER_IP_OVERRIDES =
             SettingTable.CONNECTIONS_PER_IP_OVERRIDES.readAs(ConfigKeys::countsByAddress);
     static final Setting<List<Path>> LOG_DIRS = SettingTable.LOG_DIRS.readAs(ConfigKeys::paths);
@@ -42,6 +44,7 @@ final class ConfigKeys {
             LISTENERS,
             ADVERTISED_LISTENERS,
             ADVERTISED_ADDRESS,
+            EXTERNAL_ADDRESSES,
             CONNECTIONS_PER_IP_OVERRIDES,
             LOG_DIRS,
             METADATA_VOTERS,
@@ -88,6 +91,22 @@ final class ConfigKeys {
             addresses.add(address.host().isEmpty() && address.port() > 0 ? address : remote(address.toString()));
         }
         return List.copyOf(addresses);
+    }
+
+    private static Map<BrokerId, HostPort> addressesByBroker(String text) {
+        Map<BrokerId, HostPort> addresses = new LinkedHashMap<>();
+        for (String part : split(text)) {
+            if (!part.matches("[0-9]{1,9}@[\\w.:%\\[\\]-]+")) {
+                throw new IllegalArgumentException("\"" + part + "\" is not ID@HOST:PORT");
+            }
+            int at = part.indexOf('@');
+            BrokerId broker = new BrokerId(Integer.parseInt(part.substring(0, at)));
+            HostPort address = remote(part.substring(at + 1));
+            if (addresses.containsValue(address) || addresses.put(broker, address) != null) {
+                throw new IllegalArgumentException("\"" + part + "\" repeats a broker or an address");
+            }
+        }
+        return addresses;
     }
 
     private static HostPort remote(String text) {

@@ -1,19 +1,28 @@
 package io.lograft.broker.app.services;
 
 import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.model.BrokerId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** This broker's view of the cluster, from its session and its configuration. Safe for use by several threads. */
-record NodeState(BrokerId self, BrokerSession session, List<BrokerId> configuredVoters) implements ClusterState {
+record NodeState(
+        BrokerId self, BrokerSession session, List<BrokerId> configuredVoters, Map<BrokerId, HostPort> external)
+        implements ClusterState {
 
     static NodeState of(BrokerConfig config, BrokerSession session) {
-        return new NodeState(config.brokerId(), session, ids(config.metadata().voters()));
+        return new NodeState(
+                config.brokerId(),
+                session,
+                ids(config.metadata().voters()),
+                config.network().external());
     }
 
     private static List<BrokerId> ids(List<VoterAddress> voters) {
@@ -25,6 +34,12 @@ record NodeState(BrokerId self, BrokerSession session, List<BrokerId> configured
     public List<BrokerId> voters() {
         List<BrokerId> known = ids(session.voters().addresses());
         return known.isEmpty() ? configuredVoters : known;
+    }
+
+    @Override
+    public Optional<BrokerAddress> externalAddress(BrokerId broker) {
+        return Optional.ofNullable(external.get(broker))
+                .map(address -> new BrokerAddress(address.host(), address.port(), ""));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.fuzz.FuzzedMetadata;
 import io.lograft.broker.fuzz.FuzzedState;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -106,6 +107,16 @@ final class MetadataServiceApiTest {
         assertThat(response.getUnderReplicatedPartitions()).isEqualTo(6);
         assertThat(response.getOfflinePartitions()).isZero();
         assertThat(response.getBelowMinimumPartitions()).isZero();
+    }
+
+    @Test
+    void namesTheExternalAddressOfABrokerThatHasOne() {
+        cluster.external.put(new BrokerId(2), new BrokerAddress("localhost", 7410, ""));
+        DescribeClusterResponse response = describeCluster();
+        assertThat(response.getBrokers(0).hasExternalEndpoint()).isFalse();
+        assertThat(response.getBrokers(1).getEndpoint().getHost()).isEqualTo("host-2");
+        assertThat(response.getBrokers(1).getExternalEndpoint().getHost()).isEqualTo("localhost");
+        assertThat(response.getBrokers(1).getExternalEndpoint().getPort()).isEqualTo(7410);
     }
 
     @Test

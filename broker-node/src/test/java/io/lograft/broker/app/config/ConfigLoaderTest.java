@@ -88,6 +88,7 @@ class ConfigLoaderTest {
                 "broker.id=2",
                 "listeners=grpc://:7400, raft://0.0.0.0:7401, http://[::1]:0",
                 "advertised.address=broker-2:7400",
+                "advertised.external.addresses=1@localhost:7400, 2@[::1]:7410",
                 "metadata.voters=1@broker-1:7401,3@broker-3:7401,2@broker-2:7401",
                 "log.dirs=/a,/b",
                 "log.roll.ms=60000",
@@ -97,6 +98,9 @@ class ConfigLoaderTest {
         assertThat(config.network().raft().isAllInterfaces()).isTrue();
         assertThat(config.network().http()).isEqualTo(new HostPort("::1", 0));
         assertThat(config.network().advertised()).hasToString("broker-2:7400");
+        assertThat(config.network().external())
+                .isEqualTo(Map.of(
+                        new BrokerId(1), new HostPort("localhost", 7400), new BrokerId(2), new HostPort("::1", 7410)));
         assertThat(config.metadata().voters())
                 .extracting(VoterAddress::broker)
                 .containsExactly(new BrokerId(1), new BrokerId(2), new BrokerId(3));
@@ -158,6 +162,9 @@ class ConfigLoaderTest {
                 "log.cleaner.threads=0; log.cleaner.threads; write log.cleaner.enable=false",
                 "metadata.voters=a:1; metadata.voters=a:1 from --set; ID@HOST:PORT",
                 "metadata.voters=1@a:2,1@b:2,2@c:2; named twice; ID@HOST:PORT",
+                "advertised.external.addresses=a:1; is not ID@HOST:PORT; for each broker",
+                "advertised.external.addresses=1@a:1,2@a:1; repeats a broker or an address; for each broker",
+                "advertised.external.addresses=1@0.0.0.0:1; others cannot connect to it; for each broker",
                 "log.dirs=/a,/a; is listed twice; directories",
                 "broker.session.timeout.ms=900; =900; at least twice broker.heartbeat.interval.ms (500)",
                 "metadata.election.timeout.max.ms=150; =150; above metadata.election.timeout.min.ms (400)",

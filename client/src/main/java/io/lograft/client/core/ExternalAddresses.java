@@ -1,0 +1,37 @@
+package io.lograft.client.core;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides whether a client uses the addresses that brokers have for clients outside their network. It does if it was
+ * given one of them. For any other client, an address such as {@code localhost:7410} may belong to another cluster. Pure.
+ */
+public final class ExternalAddresses {
+    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
+
+    private ExternalAddresses() {}
+
+    /** By the brokers' ids; empty for a client that came another way. */
+    public static Map<Integer, ServerAddress> of(
+            List<ServerAddress> bootstrap, Collection<ClusterView.Broker> brokers) {
+        Map<Integer, ServerAddress> external = new HashMap<>();
+        brokers.forEach(broker -> broker.external().ifPresent(address -> external.put(broker.id(), address)));
+        boolean isOutside = external.values().stream()
+                .anyMatch(address -> bootstrap.stream().anyMatch(given -> isSame(given, address)));
+        return isOutside ? Map.copyOf(external) : Map.of();
+    }
+
+    private static boolean isSame(ServerAddress one, ServerAddress other) {
+        return one.port() == other.port() && machine(one).equals(machine(other));
+    }
+
+    private static String machine(ServerAddress address) {
+        String host = address.host().toLowerCase(Locale.ROOT);
+        return LOOPBACK.contains(host) ? "localhost" : host;
+    }
+}
