@@ -33,7 +33,8 @@ ENV PATH=/opt/lograft/bin:/opt/lograft/java/bin:$PATH \
     LOGRAFT_METADATA_DIR=/var/lib/lograft/metadata
 
 EXPOSE 7400 7401 7402 9092
-HEALTHCHECK --interval=2s --timeout=5s --start-period=120s --retries=12 CMD ["lograft", "ready"]
+# The first success ends the start period, so a long one costs a fast machine nothing.
+HEALTHCHECK --interval=2s --timeout=30s --start-period=15m --retries=12 CMD ["lograft", "ready"]
 ENTRYPOINT ["lograft"]
 CMD ["broker", "start"]
 

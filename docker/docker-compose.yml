@@ -1,6 +1,6 @@
 # Three brokers. From the host they are localhost:7400, localhost:7410 and localhost:7420; inside the network they are
-# broker-1:7400, broker-2:7400 and broker-3:7400. Any one of them is enough as a bootstrap address: the names that the
-# brokers advertise mean nothing on the host, so a client there lets its bootstrap broker pass on what is for the others.
+# broker-1:7400, broker-2:7400 and broker-3:7400. The Java SDK and the command line learn the others from any one of them.
+# Give all three to clients of the simple API, such as the packages for Python and Node.js.
 #
 # For Kafka's clients they are localhost:9092, :9093 and :9094 on the host, and broker-1:9092 and so on inside: brokers have a
 # listener for each side, and tell a client the addresses of the side that it came by.
@@ -18,6 +18,8 @@
 #   bin/lograft cluster health --security security
 #
 # "--profile remote-storage" adds SeaweedFS, and the brokers use it for tiered topics from then on.
+
+name: lograft
 
 x-broker: &broker
   image: lograft/broker:${LOGRAFT_VERSION:-latest}
@@ -40,6 +42,19 @@ x-broker: &broker
         export LOGRAFT_REMOTE_STORAGE_URL=s3://history LOGRAFT_REMOTE_STORAGE_ENDPOINT=http://store:8333
         export LOGRAFT_REMOTE_STORAGE_CREDENTIALS=file:/keys/store
       fi
+      # The host's browser comes from another address than the container's own, but on loopback nobody else can come.
+      case $$CONSOLE_PORT in *:*) published=$${CONSOLE_PORT%:*} ;; *) published=$$PUBLISHED_AT ;; esac
+      case $$published in
+        127.* | ::1 | "[::1]") export LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE=$${LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE:-true} ;;
+      esac
+      id=0 external=
+      for port in $$GRPC_PORTS; do
+        case $$port in *:*) published=$${port%:*} ;; *) published=$$PUBLISHED_AT ;; esac
+        case $$published in "" | 127.0.0.1 | 0.0.0.0 | :: | "[::]" | "$$PUBLISHED_AT") published=$$OUTSIDE ;; esac
+        id=$$((id + 1))
+        external=$${external:+$$external,}$$id@$$published:$${port##*:}
+      done
+      export LOGRAFT_ADVERTISED_EXTERNAL_ADDRESSES=$$external
       exec lograft "$$@"
     - lograft
   command: [broker, start]
@@ -47,6 +62,11 @@ x-broker: &broker
 x-environment: &environment
   LOGRAFT_METADATA_VOTERS: 1@broker-1:7401,2@broker-2:7401,3@broker-3:7401
   LOGRAFT_LISTENERS: grpc://:7400,raft://:7401,http://:7402,kafka://:9092,kafka://:19092
+  LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE: ${CONSOLE_CHANGES:-}
+  # For the entrypoint, with CONSOLE_PORT: where the host has the ports.
+  PUBLISHED_AT: ${PUBLISH_ADDRESS:-127.0.0.1}
+  OUTSIDE: ${KAFKA_ADVERTISED_HOST:-localhost}
+  GRPC_PORTS: ${BROKER_1_PORT:-7400} ${BROKER_2_PORT:-7410} ${BROKER_3_PORT:-7420}
 
 services:
   broker-1:
@@ -58,9 +78,11 @@ services:
       args:
         BUILDER: ${BUILDER_IMAGE:-maven:3.9-eclipse-temurin-25}
         BASE: ${BASE_IMAGE:-debian:13-slim}
+        LOGRAFT_AOT: ${LOGRAFT_AOT:-on}
     hostname: broker-1
     environment:
       <<: *environment
+      CONSOLE_PORT: ${BROKER_1_HTTP_PORT:-7402}
       LOGRAFT_BROKER_ID: 1
       LOGRAFT_ADVERTISED_ADDRESS: broker-1:7400
       LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-1:9092,kafka://${KAFKA_ADVERTISED_HOST:-localhost}:${BROKER_1_KAFKA_PORT:-9092}
@@ -74,6 +96,7 @@ services:
     hostname: broker-2
     environment:
       <<: *environment
+      CONSOLE_PORT: ${BROKER_2_HTTP_PORT:-7412}
       LOGRAFT_BROKER_ID: 2
       LOGRAFT_ADVERTISED_ADDRESS: broker-2:7400
       LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-2:9092,kafka://${KAFKA_ADVERTISED_HOST:-localhost}:${BROKER_2_KAFKA_PORT:-9093}
@@ -87,6 +110,7 @@ services:
     hostname: broker-3
     environment:
       <<: *environment
+      CONSOLE_PORT: ${BROKER_3_HTTP_PORT:-7422}
       LOGRAFT_BROKER_ID: 3
       LOGRAFT_ADVERTISED_ADDRESS: broker-3:7400
       LOGRAFT_ADVERTISED_LISTENERS: kafka://broker-3:9092,kafka://${KAFKA_ADVERTISED_HOST:-localhost}:${BROKER_3_KAFKA_PORT:-9094}
@@ -113,6 +137,8 @@ services:
         # First: should the rest fail, the brokers refuse to start rather than start open.
         mkdir -p /1/security /2/security /3/security
         [ -d security ] || lograft security init --brokers "1@broker-1,2@broker-2,3@broker-3,1@$$OUTSIDE,2@$$OUTSIDE,3@$$OUTSIDE"
+        # These files name others, which are to be found in the copy on the host.
+        sed -i "s|$$PWD/||g" security/kcat.conf security/grpcurl.options
         for id in 1 2 3; do
           cp security/broker-$$id/* /$$id/security
           chown 10001:10001 /$$id /$$id/security /$$id/security/*
@@ -139,7 +165,8 @@ services:
         echo s3.bucket.list | weed shell -master=127.0.0.1:9333 | grep -q history
         || { echo s3.bucket.create -name history | weed shell -master=127.0.0.1:9333; false; }
       interval: 5s
-      timeout: 20s
+      timeout: 60s
+      start_period: 15m
       retries: 24
     volumes: ["store:/data", "keys:/keys"]
 

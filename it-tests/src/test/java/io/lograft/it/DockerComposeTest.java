@@ -3,19 +3,33 @@ package io.lograft.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
 import io.lograft.testing.FreePorts;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -27,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.testcontainers.containers.ComposeContainer;
 import org.testcontainers.containers.ContainerState;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
@@ -101,6 +117,102 @@ class DockerComposeTest {
                     .orFail();
             assertThat(ports.lines()).hasSize(3).allMatch(line -> line.contains("-> 127.0.0.1:"));
         }
+    }
+
+    @Test
+    void theConsoleTakesChangesFromTheHostsBrowser() throws Exception {
+        String console = "http://localhost:" + (port + 2);
+        HttpRequest create = HttpRequest.newBuilder(URI.create(console + "/api/create-topic"))
+                .header("Origin", console)
+                .POST(HttpRequest.BodyPublishers.ofString("topic=clicked&partitions=1"))
+                .build();
+        try (HttpClient browser =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            HttpResponse<String> answer = browser.send(create, HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        }
+        assertThat(lograft("localhost:" + port, "", "topic", "list")).contains("clicked");
+    }
+
+    /** "compose run" publishes no port, and the broker is a script that prints its environment. */
+    @ParameterizedTest
+    @CsvSource({
+        "PUBLISH_ADDRESS, 127.0.0.1, true",
+        "PUBLISH_ADDRESS, 0.0.0.0, ''",
+        "BROKER_2_HTTP_PORT, 0.0.0.0:7412, ''"
+    })
+    void aConsoleThatIsPublishedToAllTakesNoChanges(
+            String variable, String value, String expected, @TempDir Path directory) throws Exception {
+        Path broker = Files.writeString(directory.resolve("lograft"), "#!/bin/sh\nenv\n");
+        Files.setPosixFilePermissions(broker, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Shell shell = Shell.inRoot()
+                .with("LOGRAFT_VERSION", "test")
+                .with("COMPOSE_PROJECT_NAME", "lograft-console-" + port)
+                .with("COMPOSE_FILE", COMPOSE_FILE.toString())
+                .with(variable, value);
+        try {
+            String run = "docker compose run --rm --no-deps -T -v \"$0:/opt/lograft/bin/lograft:ro\" broker-2";
+            assertThat(shell.run(COMMAND_MAX, "sh", "-c", run, broker.toString())
+                            .orFail()
+                            .lines())
+                    .contains("LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE=" + expected);
+        } finally {
+            shell.run(COMMAND_MAX, "docker", "compose", "down", "--volumes").orFail();
+        }
+    }
+
+    @Test
+    void aSlowStartIsNotUnhealthy() {
+        long startPeriod =
+                container(1).getContainerInfo().getConfig().getHealthcheck().getStartPeriod();
+        assertThat(Duration.ofNanos(startPeriod)).isGreaterThanOrEqualTo(Duration.ofMinutes(15));
+    }
+
+    @Test
+    void cachesThatCannotBeMadeDoNotFailTheBuild() throws Exception {
+        // No JVM starts with this option.
+        String prepare =
+                "docker run --rm --network none -u root -e JAVA_TOOL_OPTIONS=-Xss1 lograft/broker:test --prepare";
+        assertThat(Shell.inRoot().run(COMMAND_MAX, "sh", "-c", prepare).bothOrFail())
+                .contains("warning: the broker's start-up cache could not be created");
+    }
+
+    @Test
+    void theSdkOnTheHostOutlivesAnyBrokerWithOneAddress() throws Exception {
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        StreamHandler listener = new StreamHandler(logged, new SimpleFormatter());
+        Logger grpc = Logger.getLogger("io.grpc");
+        grpc.addHandler(listener);
+        try (Lograft sdk = Lograft.connect("localhost:" + port)) {
+            sdk.admin().createTopic(NewTopic.of("steady").withPartitions(3));
+            Producer producer = sdk.producer();
+            writeToEachPartition(producer);
+            for (int broker = 1; broker <= 3; broker++) {
+                String id = container(broker).getContainerId();
+                Shell.inRoot().run(COMMAND_MAX, "docker", "kill", id).orFail();
+                try {
+                    writeToEachPartition(producer);
+                } finally {
+                    Shell.inRoot().run(COMMAND_MAX, "docker", "start", id).orFail();
+                }
+                Eventually.holds(
+                        START_MAX,
+                        "all replicas are in sync again",
+                        () -> sdk.admin().describeCluster().underReplicatedPartitions() == 0);
+            }
+        } finally {
+            listener.flush();
+            grpc.removeHandler(listener);
+        }
+        assertThat(logged.toString(StandardCharsets.UTF_8)).isEmpty();
+    }
+
+    private static void writeToEachPartition(Producer producer) {
+        CompletableFuture<?>[] sent = IntStream.range(0, 3)
+                .mapToObj(partition -> producer.send(
+                        ProducerRecord.of("steady", "key", "value").withPartition(partition)))
+                .toArray(CompletableFuture[]::new);
+        assertThat(CompletableFuture.allOf(sent)).succeedsWithin(COMMAND_MAX);
     }
 
     @Test

@@ -44,6 +44,10 @@ class SecureComposeTest {
             assertThat(Shell.lograft(address, "", "consume", "orders", "--from-beginning", "--until-end", files)
                             .orFail())
                     .isEqualTo("sealed\n");
+            assertThat(directory.resolve("security/kcat.conf"))
+                    .content()
+                    .contains("ssl.ca.location=security/ca.crt\n")
+                    .doesNotContain("/var/lib");
             assertThat(compose("exec -T broker-1 ls security").lines()).containsExactly("ca.crt", "tls.crt", "tls.key");
         } finally {
             compose("--profile secure down --volumes --timeout 0");
