@@ -110,10 +110,10 @@ public final class ChosenRedrive implements RedriveProcedure {
         return read();
     }
 
-    private void plan(PartitionId partition, List<Letter> letters, SourceTopics topics) {
+    private void plan(PartitionId partition, List<Letter> letters, LetterSources topics) {
         SortedMap<PartitionId, List<Letter>> bySource = new TreeMap<>();
         for (Letter letter : letters) {
-            SourceTopics.Source source = topics.of(letter).orElse(null);
+            LetterSources.Source source = topics.of(letter).orElse(null);
             if (source == null || letter.partition() >= source.partitionCount()) {
                 goneCount++;
             } else if (source.isDeleted()) {

@@ -101,10 +101,10 @@ public final class Redrive implements RedriveProcedure {
         return new RedriveStep.Read(cursor.letters(), cursor.next().or(() -> stored), offsetMin, cursor.endOffset());
     }
 
-    private RedriveStep offer(SourceTopics topics, long nowMs) {
+    private RedriveStep offer(LetterSources topics, long nowMs) {
         SortedMap<PartitionId, List<Letter>> bySource = new TreeMap<>();
         for (Letter letter : round.read.letters()) {
-            SourceTopics.Source source = topics.of(letter).orElse(null);
+            LetterSources.Source source = topics.of(letter).orElse(null);
             if (source == null || letter.partition() >= source.partitionCount()) {
                 round.goneCount++;
             } else if (source.isDeleted() || round.waiting.contains(source.id())) {

@@ -37,7 +37,7 @@ public sealed interface RedriveEvent {
     /** {@code next} is the place after all that was read, which includes other queues' letters. */
     record LettersRead(List<Letter> letters, LetterPlace next, long endOffset) implements RedriveEvent {}
 
-    record Topics(SourceTopics topics) implements RedriveEvent {}
+    record Topics(LetterSources topics) implements RedriveEvent {}
 
     /** The counts are of the partitions that have answered, also if another one has failed. */
     record Offered(long offered, long skipped, Optional<Failed> failure) implements RedriveEvent {}

@@ -2,9 +2,9 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.redrive.LetterSources;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.redrive.RedriveStep;
-import io.lograft.broker.queue.redrive.SourceTopics;
 import io.lograft.broker.queue.store.LetterPositions;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.metadata.command.MetadataRecord;
@@ -145,7 +145,7 @@ record ClusterRedriveSteps(QueueContext context, String queue, LeadershipBarrier
                 QueueMessages.error(answer), answer.getFailure().getMessage());
     }
 
-    private record ImageTopics(ClusterImage image) implements SourceTopics {
+    private record ImageTopics(ClusterImage image) implements LetterSources {
         @Override
         public Optional<Source> withId(TopicId id) {
             return image.topic(id)

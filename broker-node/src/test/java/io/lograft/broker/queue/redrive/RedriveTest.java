@@ -27,7 +27,7 @@ final class RedriveTest {
 
     /** Each topic has one partition. The name "orders" belongs to a topic that no letter names. */
     private static RedriveEvent topics(Set<TopicId> deleted) {
-        return new RedriveEvent.Topics(new SourceTopics() {
+        return new RedriveEvent.Topics(new LetterSources() {
             @Override
             public Optional<Source> withId(TopicId id) {
                 return Optional.of(new Source(id, 1, deleted.contains(id)));

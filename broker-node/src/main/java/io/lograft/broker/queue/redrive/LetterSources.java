@@ -6,7 +6,7 @@ import io.lograft.model.TopicId;
 import java.util.Optional;
 
 /** The topics that dead letters can name, as one version of the metadata has them. */
-public interface SourceTopics {
+public interface LetterSources {
     /** {@code isDeleted} is true for a topic that is deleted, but can still be restored. */
     record Source(TopicId id, int partitionCount, boolean isDeleted) {}
 
