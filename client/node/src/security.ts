@@ -16,15 +16,22 @@ export interface Security {
   key?: Buffer | string;
 }
 
+/** The content without a byte order mark. Windows' PowerShell writes UTF-16. */
+function text(file: string): string {
+  const bytes = readFileSync(file);
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) bytes.swap16();
+  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").replace(/^\uFEFF/, "");
+}
+
 /** Reads a directory that `lograft security` wrote, as the option --security does. */
 export function readDirectory(directory: string): Security {
   const has = (name: string) => existsSync(join(directory, name));
-  const read = (name: string) => (has(name) ? readFileSync(join(directory, name), "utf8") : undefined);
-  const line = (name: string) => read(name)?.replace(/^\uFEFF/, "").split(/\r?\n/)[0];
+  const read = (name: string) => (has(name) ? text(join(directory, name)) : undefined);
+  const line = (name: string) => read(name)?.split(/\r?\n/)[0];
   try {
     const own = has("tls.crt") ? "tls" : "admin";
     return {
-      ca: readFileSync(join(directory, "ca.crt")),
+      ca: text(join(directory, "ca.crt")),
       user: has("password") ? line("user") : undefined,
       password: line("password"),
       token: line("token"),

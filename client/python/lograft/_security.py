@@ -1,11 +1,20 @@
 """TLS and credentials."""
 
 import base64
+import codecs
 import os
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from ._errors import LograftError
+
+
+def _as_utf8(file: Path) -> bytes:
+    """The content without a byte order mark. Windows' PowerShell writes UTF-16."""
+    content = file.read_bytes()
+    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        return content.decode("utf-16").encode()
+    return content.removeprefix(codecs.BOM_UTF8)
 
 
 @dataclass(frozen=True)
@@ -32,16 +41,16 @@ class Security:
         files = Path(directory)
 
         def read(name: str) -> bytes | None:
-            return (files / name).read_bytes() if (files / name).exists() else None
+            return _as_utf8(files / name) if (files / name).exists() else None
 
         def line(name: str) -> str | None:
             content = read(name)
-            return None if content is None else content.decode("utf-8-sig").split("\n")[0].removesuffix("\r")
+            return None if content is None else content.decode().split("\n")[0].removesuffix("\r")
 
         try:
             own = "tls" if (files / "tls.crt").exists() else "admin"
             return cls(
-                ca=(files / "ca.crt").read_bytes(),
+                ca=_as_utf8(files / "ca.crt"),
                 user=line("user") if (files / "password").exists() else None,
                 password=line("password"),
                 token=line("token"),

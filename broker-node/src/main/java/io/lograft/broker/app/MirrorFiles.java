@@ -1,29 +1,29 @@
 package io.lograft.broker.app;
 
+import io.lograft.broker.kafka.source.ClientFile;
 import io.lograft.broker.mirror.MirrorException;
+import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.SettingsText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Reads the {@code client.properties} of a mirror's source. A user chooses the name, so only files directly in {@code
  * mirror.config.dir} can be named, and no message shows their content.
  */
-record MirrorFiles(Optional<String> directory) {
+public record MirrorFiles(Optional<String> directory) {
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,199}");
     private static final int BYTES_MAX = 1 << 20;
 
     /** Has no settings for an empty name. Throws {@link MirrorException}. */
-    Map<String, String> read(String name) {
+    public Map<String, String> read(Mirror.Source source) {
+        String name = source.configFile();
         if (name.isEmpty()) {
             return Map.of();
         }
@@ -37,20 +37,22 @@ record MirrorFiles(Optional<String> directory) {
         if (!Files.isRegularFile(file)) {
             throw refusal(setting + " has no file " + name);
         }
-        Properties properties = new Properties();
+        String text;
         try {
             if (Files.size(file) > BYTES_MAX) {
                 throw refusal(name + " has more than " + BYTES_MAX + " bytes");
             }
-            try (InputStream in = Files.newInputStream(file)) {
-                properties.load(in);
-            }
-        } catch (IOException | IllegalArgumentException unreadable) {
-            throw refusal(name + " in " + setting + " cannot be read as a properties file ("
+            text = SettingsText.lenient(Files.readAllBytes(file));
+        } catch (IOException unreadable) {
+            throw refusal(name + " in " + setting + " cannot be read ("
                     + unreadable.getClass().getSimpleName() + ")");
         }
-        return properties.stringPropertyNames().stream()
-                .collect(Collectors.toMap(Function.identity(), properties::getProperty));
+        if (text.indexOf(0) >= 0) {
+            throw refusal(name + " in " + setting + " is not text; name the client.properties, saved as UTF-8");
+        }
+        Map<String, String> settings = ClientFile.parse(source, text);
+        new MirrorCertificates(source, Path.of(directory.get()), settings).resolve();
+        return settings;
     }
 
     private static MirrorException refusal(String message) {

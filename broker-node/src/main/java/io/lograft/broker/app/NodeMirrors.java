@@ -29,7 +29,7 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
                         shared.reader().source(),
                         new GrpcMirrorPeers(shared.groups(), parts.peers()::channelTo),
                         parts.peers()::channelTo,
-                        source -> new KafkaSourceCluster(source, files.read(source.configFile())),
+                        source -> new KafkaSourceCluster(source, files.read(source)),
                         new MirrorContext.Settings(
                                 parts.config().topics(),
                                 parts.config().remote().newTopicSettings(),

@@ -187,7 +187,7 @@ final class Segment {
     void writeZerosAhead(int segmentBytesMax) throws IOException {
         ByteBuffer ahead = zeros.take(sizeBytes, segmentBytesMax);
         try {
-            if (ahead.hasRemaining()) {
+            if (ahead.hasRemaining() && log.overwritesInPlace()) {
                 log.write(sizeBytes, ahead);
             }
         } catch (DiskFullException notNeeded) {

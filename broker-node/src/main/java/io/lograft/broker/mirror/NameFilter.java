@@ -6,8 +6,10 @@ import io.lograft.broker.group.ExpandedLength;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Says which topics and groups a mirror copies. Immutable. */
 public final class NameFilter {
@@ -62,12 +64,68 @@ public final class NameFilter {
         return groups.isEmpty() || matches(groups, name);
     }
 
-    /** The patterns for topics that match none of these names, which are probably mistakes. */
-    public List<String> idlePatterns(Collection<String> names) {
-        return topics.stream()
+    /** Takes apart the lists with commas that MirrorMaker has. A group's name may have a comma, so its list also stays whole. */
+    public static Mirror.Selection withListsSplit(Mirror.Selection given) {
+        return new Mirror.Selection(
+                split(given.topics()).toList(),
+                split(given.excludedTopics()).toList(),
+                Stream.concat(
+                                given.groups().stream(),
+                                split(given.groups())
+                                        .filter(part -> !given.groups().contains(part)))
+                        .toList());
+    }
+
+    private static Stream<String> split(List<String> lists) {
+        return lists.stream().flatMap(list -> parts(list).stream());
+    }
+
+    /** A comma within brackets, as in {@code a{1,3}}, belongs to its pattern. Never empty, which would select everything. */
+    private static List<String> parts(String list) {
+        List<String> parts = new ArrayList<>();
+        int depth = 0;
+        int start = 0;
+        boolean isEscaped = false;
+        for (int i = 0; i < list.length(); i++) {
+            char next = list.charAt(i);
+            if (isEscaped || next == '\\') {
+                isEscaped = !isEscaped;
+            } else if (next == ',' && depth == 0) {
+                parts.add(list.substring(start, i).strip());
+                start = i + 1;
+            } else if ("([{".indexOf(next) >= 0) {
+                depth++;
+            } else if (")]}".indexOf(next) >= 0) {
+                depth--;
+            }
+        }
+        parts.add(list.substring(start).strip());
+        parts.removeIf(String::isEmpty);
+        return start == 0 || parts.isEmpty() ? List.of(list) : parts;
+    }
+
+    /** A sentence for each pattern of topics that matches none of the source's, which is probably a mistake. */
+    public List<String> notesOnTopics(Collection<String> names) {
+        return Stream.concat(
+                        idle(topics, names, "topic of the source yet"),
+                        idle(excludedTopics, names, "topic of the source yet, so it excludes nothing"))
+                .toList();
+    }
+
+    /** The same for groups. A list is judged by its parts. */
+    public List<String> notesOnGroups(Collection<String> names) {
+        List<Pattern> single = groups.stream()
+                .filter(pattern -> parts(pattern.pattern()).equals(List.of(pattern.pattern())))
+                .toList();
+        return idle(single, names, "group of the source yet").toList();
+    }
+
+    private static Stream<String> idle(List<Pattern> patterns, Collection<String> names, String what) {
+        return patterns.stream()
                 .filter(pattern -> names.stream().noneMatch(pattern::matches))
                 .map(Pattern::pattern)
-                .toList();
+                .map(text -> "the regular expression '" + text + "' matches no " + what
+                        + (text.matches(".*[\\w-]\\*.*") ? ". For any characters, write .* instead of *" : ""));
     }
 
     private static boolean matches(List<Pattern> patterns, String name) {

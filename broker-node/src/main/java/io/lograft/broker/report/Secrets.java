@@ -34,6 +34,7 @@ public final class Secrets {
     private static final List<Pattern> FORMS = Stream.of(
                     "(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----).*?(?:-----END [A-Z ]{0,20}PRIVATE KEY-----|\\z)",
                     "(?i)(jaas\\.config ?= ?).+",
+                    "(://)[^\\s/\":]{1,200}:(?!\\d{1,5}[/,])[^\\s\"]{1,1000}(?=@)",
                     "(://)[^\\s/\"]{1,1000}(?=@)",
                     "(://[^\\s?\"]{1,1000}\\?)[^\\s\",]+",
                     "(?i)(" + NAME + "(?: ?= ?|\": ?)\\\\?\")[^\"\\\\\\n]*",

@@ -16,9 +16,11 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
-import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 
 /** Writes Avro's scalars as people read them: times in ISO 8601, decimals as numbers, and other bytes in base64. */
@@ -49,16 +51,28 @@ final class AvroValues {
     }
 
     static void writeBytes(Schema schema, byte[] bytes, JsonWriter out) throws IOException {
-        if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
-                && bytes.length > 0
-                && bytes.length <= DECIMAL_BYTES_MAX) {
-            out.value(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+        OptionalInt scale = decimalScale(schema);
+        if (scale.isPresent() && bytes.length > 0 && bytes.length <= DECIMAL_BYTES_MAX) {
+            out.value(new BigDecimal(new BigInteger(bytes), scale.getAsInt()));
         } else if (logicalType(schema).equals("uuid") && bytes.length == UUID_BYTES) {
             ByteBuffer halves = ByteBuffer.wrap(bytes);
             out.value(new UUID(halves.getLong(), halves.getLong()).toString());
         } else {
             out.value(Base64.getEncoder().encodeToString(bytes));
         }
+    }
+
+    /** Avro's parser drops a decimal whose precision is missing or below its scale. Kafka Connect writes both kinds. */
+    private static OptionalInt decimalScale(Schema schema) {
+        Object scale = null;
+        if ("decimal".equals(schema.getProp("logicalType"))) {
+            scale = Objects.requireNonNullElse(schema.getObjectProp("scale"), 0);
+        } else if ("org.apache.kafka.connect.data.Decimal".equals(schema.getProp("connect.name"))
+                && schema.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters) {
+            scale = parameters.get("scale");
+        }
+        String digits = String.valueOf(scale);
+        return digits.matches("-?[0-9]{1,9}") ? OptionalInt.of(Integer.parseInt(digits)) : OptionalInt.empty();
     }
 
     static String text(byte[] bytes) throws DecodeException {

@@ -43,7 +43,7 @@ final class ProtoFiles {
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/=]++");
 
     /** Serializers import these without a reference. */
-    private static final List<FileDescriptor> BUILT_IN = List.of(
+    static final List<FileDescriptor> BUILT_IN = List.of(
             AnyProto.getDescriptor(),
             ApiProto.getDescriptor(),
             DescriptorProtos.getDescriptor(),

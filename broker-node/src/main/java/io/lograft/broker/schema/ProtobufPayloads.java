@@ -15,17 +15,12 @@ import java.util.Set;
 /** Turns Protobuf messages into their standard JSON, with the field names of the schema and with default values. */
 final class ProtobufPayloads implements PayloadSchema {
     private final FileDescriptor file;
-    private final JsonFormat.Printer printer;
+    private final JsonFormat.TypeRegistry types;
 
     ProtobufPayloads(FileDescriptor file) {
         this.file = file;
-        this.printer = JsonFormat.printer()
-                .usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder()
-                        .add(file.getMessageTypes())
-                        .build())
-                .preservingProtoFieldNames()
-                .alwaysPrintFieldsWithNoPresence()
-                .omittingInsignificantWhitespace();
+        this.types =
+                JsonFormat.TypeRegistry.newBuilder().add(file.getMessageTypes()).build();
     }
 
     @Override
@@ -38,7 +33,14 @@ final class ProtobufPayloads implements PayloadSchema {
         Message message = message(envelope);
         LimitedText text = new LimitedText(jsonCharsMax);
         try {
-            printer.appendTo(message, text);
+            PackedMessages packed = new PackedMessages(file, types);
+            Message printable = packed.printable(message);
+            JsonFormat.printer()
+                    .usingTypeRegistry(packed.types())
+                    .preservingProtoFieldNames()
+                    .alwaysPrintFieldsWithNoPresence()
+                    .omittingInsignificantWhitespace()
+                    .appendTo(printable, text);
         } catch (IllegalArgumentException | IllegalStateException | ClassCastException unprintable) {
             // A timestamp is out of range, or the schema has its own idea of one of Google's types.
             throw new DecodeException(DecodeException.detail(unprintable));
@@ -90,7 +92,7 @@ final class ProtobufPayloads implements PayloadSchema {
         return type.getOptions().getMapEntry();
     }
 
-    private static Message parse(Descriptor type, CodedInputStream in) throws IOException {
+    static Message parse(Descriptor type, CodedInputStream in) throws IOException {
         Message message;
         try {
             message = DynamicMessage.newBuilder(type).mergeFrom(in).buildPartial();

@@ -45,15 +45,15 @@ public final class RecordDecoder {
     }
 
     public DecodedPart key(ConsumerRecord record) {
-        return decode(RecordPart.KEY, record.keyBuffer(), record.headers());
+        return decode(record.topic(), RecordPart.KEY, record.keyBuffer(), record.headers());
     }
 
     public DecodedPart value(ConsumerRecord record) {
-        return decode(RecordPart.VALUE, record.valueBuffer(), record.headers());
+        return decode(record.topic(), RecordPart.VALUE, record.valueBuffer(), record.headers());
     }
 
     /** Decodes bytes, which may be null. Their position does not change. */
-    public DecodedPart decode(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
+    public DecodedPart decode(String topic, RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
         Optional<SchemaEnvelope> found = bytes == null ? Optional.empty() : SchemaEnvelope.of(part, bytes, headers);
         if (found.isEmpty()) {
             return PLAIN;
@@ -66,7 +66,7 @@ public final class RecordDecoder {
                     id, "it has " + size + " bytes, and at most " + payloadBytesMax + " are decoded", false);
         }
         try {
-            return render(schemas.find(part, envelope), envelope);
+            return render(schemas.find(topic, part, envelope), envelope);
         } catch (IOException failure) {
             return new DecodedPart.Undecoded(id, failure.getMessage(), !(failure instanceof DecodeException));
         }

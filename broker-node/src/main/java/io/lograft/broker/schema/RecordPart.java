@@ -1,5 +1,7 @@
 package io.lograft.broker.schema;
 
+import java.util.Locale;
+
 /** The parts of a record that can have a schema. */
 public enum RecordPart {
     KEY("__key_schema_id"),
@@ -14,5 +16,10 @@ public enum RecordPart {
     /** The header in which a serializer may name the schema, instead of in a prefix. */
     String header() {
         return header;
+    }
+
+    /** The subject under which serializers register this part's schemas by default. */
+    String subject(String topic) {
+        return topic + "-" + name().toLowerCase(Locale.ROOT);
     }
 }

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
 /**
  * Keeps the schemas that were used last, and limits the requests to the registry.
  *
- * <p>The schema of an id never changes, so it does not expire. Failures are remembered for a while. Safe for use by
+ * <p>Each context of a registry has its own ids, so a schema is kept for its id and subject. It never changes, so
+ * it does not expire. Failures are remembered for a while. Safe for use by
  * several threads: one fetches at a time, and cached schemas are served meanwhile.
  */
 final class SchemaCache {
@@ -21,11 +22,13 @@ final class SchemaCache {
     static final Duration FAILURE_MEMORY = Duration.ofSeconds(10);
     private static final int CHARS_MAX = 8 << 20;
 
+    private record Key(String subject, String id) {}
+
     private final SchemaRegistry registry;
     private final LongSupplier clockNs;
 
     /** Least recently used first. Guarded by this. */
-    private final LinkedHashMap<String, SchemaLoader.Loaded> schemas = new LinkedHashMap<>(16, 0.75f, true);
+    private final LinkedHashMap<Key, SchemaLoader.Loaded> schemas = new LinkedHashMap<>(16, 0.75f, true);
 
     private long chars;
 
@@ -33,7 +36,7 @@ final class SchemaCache {
     private final ReentrantLock fetching = new ReentrantLock();
 
     /** Keys have their own allowance: binary keys often begin with a zero, and must not keep values undecoded. */
-    private final Map<RecordPart, Map<String, DecodeException>> failures =
+    private final Map<RecordPart, Map<Key, DecodeException>> failures =
             Map.of(RecordPart.KEY, new HashMap<>(), RecordPart.VALUE, new HashMap<>());
 
     private IOException outage;
@@ -45,23 +48,23 @@ final class SchemaCache {
     }
 
     /** Throws DecodeException if the schema is missing or unusable, and another IOException if the registry fails. */
-    PayloadSchema find(RecordPart part, SchemaEnvelope envelope) throws IOException {
-        Optional<PayloadSchema> known = cached(envelope.schemaId());
+    PayloadSchema find(String topic, RecordPart part, SchemaEnvelope envelope) throws IOException {
+        Key key = new Key(part.subject(topic), envelope.schemaId());
+        Optional<PayloadSchema> known = cached(key);
         if (known.isPresent()) {
             return known.get();
         }
         fetching.lock();
         try {
             // Another thread may have fetched it while this one waited.
-            known = cached(envelope.schemaId());
-            return known.isPresent() ? known.get() : fetch(envelope, failures.get(part));
+            known = cached(key);
+            return known.isPresent() ? known.get() : fetch(key, envelope, failures.get(part));
         } finally {
             fetching.unlock();
         }
     }
 
-    private PayloadSchema fetch(SchemaEnvelope envelope, Map<String, DecodeException> failed) throws IOException {
-        String id = envelope.schemaId();
+    private PayloadSchema fetch(Key key, SchemaEnvelope envelope, Map<Key, DecodeException> failed) throws IOException {
         if (clockNs.getAsLong() - failedAtNs >= FAILURE_MEMORY.toNanos()) {
             failures.values().forEach(Map::clear);
             outage = null;
@@ -69,19 +72,19 @@ final class SchemaCache {
         if (outage != null) {
             throw outage;
         }
-        if (failed.containsKey(id)) {
-            throw failed.get(id);
+        if (failed.containsKey(key)) {
+            throw failed.get(key);
         }
         if (failed.size() >= FAILURES_MAX) {
-            throw new DecodeException("schema " + id + " was not looked up, because the last " + FAILURES_MAX
+            throw new DecodeException("schema " + key.id() + " was not looked up, because the last " + FAILURES_MAX
                     + " ids were unknown or unusable; these bytes probably have no schema");
         }
         try {
-            SchemaLoader.Loaded loaded = new SchemaLoader(registry, clockNs).load(envelope);
-            keep(id, loaded);
+            SchemaLoader.Loaded loaded = new SchemaLoader(registry, clockNs).load(key.subject(), envelope);
+            keep(key, loaded);
             return loaded.schema();
         } catch (DecodeException unusable) {
-            failed.put(id, unusable);
+            failed.put(key, unusable);
             failedAtNs = clockNs.getAsLong();
             throw unusable;
         } catch (IOException unreachable) {
@@ -91,12 +94,12 @@ final class SchemaCache {
         }
     }
 
-    private synchronized Optional<PayloadSchema> cached(String id) {
-        return Optional.ofNullable(schemas.get(id)).map(SchemaLoader.Loaded::schema);
+    private synchronized Optional<PayloadSchema> cached(Key key) {
+        return Optional.ofNullable(schemas.get(key)).map(SchemaLoader.Loaded::schema);
     }
 
-    private synchronized void keep(String id, SchemaLoader.Loaded loaded) {
-        schemas.put(id, loaded);
+    private synchronized void keep(Key key, SchemaLoader.Loaded loaded) {
+        schemas.put(key, loaded);
         chars += loaded.chars();
         while (schemas.size() > SCHEMAS_MAX || chars > CHARS_MAX) {
             chars -= schemas.pollFirstEntry().getValue().chars();

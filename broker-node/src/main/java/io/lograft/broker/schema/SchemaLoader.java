@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -50,9 +51,13 @@ final class SchemaLoader {
         this.startNs = clockNs.getAsLong();
     }
 
-    Loaded load(SchemaEnvelope envelope) throws IOException {
+    Loaded load(String subject, SchemaEnvelope envelope) throws IOException {
         String title = "schema " + envelope.schemaId();
-        Document document = fetch(envelope.resource() + "?" + AS_DESCRIPTOR, title);
+        String path = envelope.resource() + "?" + AS_DESCRIPTOR;
+        // The subject tells the registry in which context to look. A schema may also have another subject than the
+        // topic's.
+        Optional<Document> ofSubject = find(path + "&subject=" + encoded(subject));
+        Document document = ofSubject.isPresent() ? ofSubject.get() : fetch(path, title);
         if (document.type().equals(SchemaFormat.JSON.name())) {
             // JSON is readable without its schema, so no reference is followed.
             return new Loaded(new JsonPayloads(), 0);
@@ -84,8 +89,7 @@ final class SchemaLoader {
             if (seen.size() > REFERENCES_MAX) {
                 throw new DecodeException(title + " has more than " + REFERENCES_MAX + " references");
             }
-            String subject = URLEncoder.encode(reference.subject(), StandardCharsets.UTF_8)
-                    .replace("+", "%20");
+            String subject = encoded(reference.subject());
             Document referred = fetch(
                     "/subjects/" + subject + "/versions/" + reference.version() + "?deleted=true&" + AS_DESCRIPTOR,
                     "version " + reference.version() + " of subject '" + reference.subject() + "', which " + title
@@ -95,21 +99,29 @@ final class SchemaLoader {
         }
     }
 
+    private static String encoded(String subject) {
+        return URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
     private Document fetch(String path, String title) throws IOException {
+        return find(path).orElseThrow(() -> new DecodeException("the registry has no " + title));
+    }
+
+    private Optional<Document> find(String path) throws IOException {
         if (clockNs.getAsLong() - startNs > TIME_MAX.toNanos()) {
             throw new IOException(
                     "the schema registry took more than " + TIME_MAX.toSeconds() + " s for a schema's references");
         }
         String body = registry.fetch(path);
         if (body == null) {
-            throw new DecodeException("the registry has no " + title);
+            return Optional.empty();
         }
         chars += body.length();
         if (chars > CHARS_MAX) {
             throw new DecodeException("the schema and its references have more than " + CHARS_MAX + " characters");
         }
         try {
-            return document(JsonParser.parseString(body).getAsJsonObject());
+            return Optional.of(document(JsonParser.parseString(body).getAsJsonObject()));
         } catch (JsonParseException
                 | IllegalStateException
                 | UnsupportedOperationException
@@ -126,10 +138,20 @@ final class SchemaLoader {
         for (JsonElement element : listed) {
             JsonObject reference = element.getAsJsonObject();
             references.add(new Reference(
-                    text(reference, "name"), text(reference, "subject"), Integer.parseInt(text(reference, "version"))));
+                    text(reference, "name"),
+                    inContextOf(json, text(reference, "subject")),
+                    Integer.parseInt(text(reference, "version"))));
         }
         String type = has(json, "schemaType") ? text(json, "schemaType") : SchemaFormat.AVRO.name();
         return new Document(type, text(json, "schema"), references);
+    }
+
+    /** A subject in a context is written {@code :.CONTEXT:NAME}. A reference without one stays in its schema's context. */
+    private static String inContextOf(JsonObject schema, String referred) {
+        String own = has(schema, "subject") ? text(schema, "subject") : "";
+        return own.startsWith(":.") && !referred.startsWith(":.")
+                ? own.substring(0, own.indexOf(':', 1) + 1) + referred
+                : referred;
     }
 
     private static boolean has(JsonObject json, String name) {

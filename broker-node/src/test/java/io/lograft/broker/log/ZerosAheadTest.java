@@ -198,4 +198,13 @@ class ZerosAheadTest {
                 .isEmpty();
         return isOver;
     }
+
+    @Test
+    void aFileSystemThatNeverOverwritesGetsNoZeros() throws IOException {
+        store.copyOnWrite();
+        LogHarness harness = busy(LogConfig.DEFAULTS);
+        rounds(harness, 2, 100, NOW_MS);
+
+        assertThat(zeroBytes(harness)).isZero();
+    }
 }

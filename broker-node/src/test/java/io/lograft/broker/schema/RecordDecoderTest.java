@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.StringValue;
+import com.google.protobuf.UnknownFieldSet;
 import io.lograft.broker.report.Json;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
@@ -103,7 +107,7 @@ final class RecordDecoderTest {
     @CsvSource({"''", "00", "00000001", "7b7d7b7d7b7d", "0000000000000007", "00ffffffff00"})
     void asksForNothingIfNoSchemaIsNamed(String hex) {
         assertThat(decode(hex)).isEqualTo(new DecodedPart.Plain());
-        assertThat(decoder.decode(RecordPart.KEY, null, List.of())).isEqualTo(new DecodedPart.Plain());
+        assertThat(decoder.decode("orders", RecordPart.KEY, null, List.of())).isEqualTo(new DecodedPart.Plain());
         assertThat(requests).isEmpty();
     }
 
@@ -171,9 +175,9 @@ final class RecordDecoderTest {
     @Test
     void limitsRequestsForUnknownIdsAndStillDecodesValues() {
         for (int id = 100; id < 1000; id++) {
-            decoder.decode(RecordPart.KEY, ByteBuffer.allocate(8).putInt(1, id), List.of());
+            decoder.decode("orders", RecordPart.KEY, ByteBuffer.allocate(8).putInt(1, id), List.of());
         }
-        assertThat(requests).hasSize(SchemaCache.FAILURES_MAX);
+        assertThat(requests).hasSize(2 * SchemaCache.FAILURES_MAX);
         assertThat(decodeRecorded("json")).isInstanceOf(DecodedPart.Decoded.class);
     }
 
@@ -207,7 +211,7 @@ final class RecordDecoderTest {
         requests.clear();
         decode("000000000231");
         decode("000000000131");
-        assertThat(requests).containsExactly("/schemas/ids/1?format=serialized");
+        assertThat(requests).containsExactly("/schemas/ids/1?format=serialized&subject=orders-value");
     }
 
     @ParameterizedTest
@@ -217,12 +221,79 @@ final class RecordDecoderTest {
         assertThat(reason(decode("000000000902"))).contains("check that the URL");
     }
 
+    @Test
+    void eachContextHasItsOwnIds() {
+        register(9, "AVRO", "\"int\"");
+        responses.put(
+                "/schemas/ids/9?format=serialized&subject=bills-value",
+                "{\"subject\":\":.eu:bills-value\",\"schema\":\"\\\"E\\\"\",\"references\":[{\"name\":\"E\",\"subject\":\"e\",\"version\":1}]}");
+        responses.put(
+                "/subjects/%3A.eu%3Ae/versions/1",
+                Json.write(Json.object("schema", "{\"type\":\"enum\",\"name\":\"E\",\"symbols\":[\"A\",\"B\"]}")));
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex("000000000902"));
+
+        assertThat(json(decoder.decode("orders", RecordPart.VALUE, bytes, List.of())))
+                .isEqualTo("1");
+        assertThat(json(decoder.decode("bills", RecordPart.VALUE, bytes, List.of())))
+                .isEqualTo("\"B\"");
+        assertThat(json(decoder.decode("bills", RecordPart.KEY, bytes, List.of())))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void findsASchemaOfAnotherSubject() {
+        register(9, "AVRO", "\"int\"");
+        responses.put("/schemas/ids/9?format=serialized&subject=orders-value", null);
+
+        assertThat(json(decode("000000000902"))).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "logicalType":"decimal","scale":2 | 12.50
+            "logicalType":"decimal","scale":5,"precision":4 | 0.01250
+            "logicalType":"decimal" | 1250
+            "connect.name":"org.apache.kafka.connect.data.Decimal","connect.parameters":{"scale":"2"} | 12.50
+            """)
+    void decodesTheDecimalsOfKafkaConnect(String properties, String number) {
+        register(9, "AVRO", "{\"type\":\"bytes\"," + properties + "}");
+
+        assertThat(json(decode("000000000904e2"))).isEqualTo(number);
+    }
+
+    @Test
+    void showsAnAnyOfATypeThatTheSchemaDoesNotImport() {
+        register(
+                9,
+                "PROTOBUF",
+                "syntax = \"proto3\"; import \"google/protobuf/any.proto\"; message A { repeated google.protobuf.Any all = 1; }");
+        Any foreign = Any.newBuilder()
+                .setTypeUrl("t/acme.B")
+                .setValue(ByteString.copyFromUtf8("hi"))
+                .build();
+        Any nested =
+                Any.newBuilder().setTypeUrl("t/A").setValue(listOf(foreign)).build();
+        ByteString record = listOf(Any.pack(StringValue.of("x"), "t"), foreign, nested);
+
+        assertThat(json(decode("000000000900" + HexFormat.of().formatHex(record.toByteArray())))
+                        .replace('"', '\''))
+                .isEqualTo(
+                        "{'all':[{'@type':'t/google.protobuf.StringValue','value':'x'},{'@type':'t/acme.B','value':'aGk='},"
+                                + "{'@type':'t/A','all':[{'@type':'t/acme.B','value':'aGk='}]}]}");
+    }
+
+    private static ByteString listOf(Any... elements) {
+        UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
+        Arrays.stream(elements).forEach(element -> field.addLengthDelimited(element.toByteString()));
+        return UnknownFieldSet.newBuilder().addField(1, field.build()).build().toByteString();
+    }
+
     private String fetch(String path) throws IOException {
         requests.add(path);
         if (isDown) {
             throw new IOException("it is down");
         }
-        return responses.get(path.substring(0, path.indexOf('?')));
+        return responses.getOrDefault(path, responses.get(path.substring(0, path.indexOf('?'))));
     }
 
     private void register(int id, String type, String schema) {
@@ -245,7 +316,7 @@ final class RecordDecoderTest {
 
     private DecodedPart decode(String hex, RecordHeader... headers) {
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asReadOnlyBuffer();
-        return decoder.decode(RecordPart.VALUE, bytes, List.of(headers));
+        return decoder.decode("orders", RecordPart.VALUE, bytes, List.of(headers));
     }
 
     private static String hex(String text) {

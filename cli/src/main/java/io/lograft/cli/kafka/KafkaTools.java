@@ -14,13 +14,12 @@ import io.lograft.client.Admin;
 import io.lograft.client.Credentials;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicListing;
-import io.lograft.model.TextEncoding;
+import io.lograft.model.SettingsText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -272,20 +271,11 @@ public final class KafkaTools {
                 if (bytes.length > FILE_BYTES_MAX) {
                     throw new WrongToolUsageException(file + " is larger than " + FILE_BYTES_MAX + " bytes");
                 }
-                return text(bytes);
+                return SettingsText.lenient(bytes);
             } catch (NoSuchFileException e) {
                 throw new WrongToolUsageException("there is no file " + file);
             } catch (IOException e) {
                 throw new WrongToolUsageException("file " + file + " cannot be read: " + FileTrouble.text(e));
-            }
-        }
-
-        /** Kafka reads its properties files as ISO 8859-1. */
-        private static String text(byte[] bytes) {
-            try {
-                return TextEncoding.decode(bytes);
-            } catch (CharacterCodingException notUnicode) {
-                return new String(bytes, StandardCharsets.ISO_8859_1);
             }
         }
     }

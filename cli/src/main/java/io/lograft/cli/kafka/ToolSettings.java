@@ -1,12 +1,9 @@
 package io.lograft.cli.kafka;
 
-import java.io.IOException;
-import java.io.StringReader;
+import io.lograft.model.SettingsText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeMap;
 
 /** Reads settings as Kafka's tools take them: from a properties file, and as {@code KEY=VALUE} words. Pure. */
 final class ToolSettings {
@@ -19,15 +16,11 @@ final class ToolSettings {
 
     /** The same of its text; the name of the file is for messages. */
     static Map<String, String> ofText(String text, String file) {
-        Properties properties = new Properties();
         try {
-            properties.load(new StringReader(text));
-        } catch (IOException | IllegalArgumentException e) {
+            return SettingsText.properties(text);
+        } catch (IllegalArgumentException e) {
             throw new WrongToolUsageException(file + " is not a properties file: " + e.getMessage());
         }
-        Map<String, String> settings = new TreeMap<>();
-        properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
-        return settings;
     }
 
     /** A later word counts more than an earlier one. */

@@ -1,18 +1,14 @@
 package io.lograft.cli.local;
 
 import io.lograft.cli.CliFailure;
-import io.lograft.model.TextEncoding;
+import io.lograft.model.SettingsText;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Properties;
 import java.util.Set;
 
 /** Finds the lines that a person has added to the configuration of a local broker, so that the next start keeps them. */
@@ -24,16 +20,10 @@ final class AddedSettings {
         if (!Files.exists(file)) {
             return "";
         }
-        byte[] bytes = Files.readAllBytes(file);
         try {
-            return TextEncoding.decode(bytes);
-        } catch (CharacterCodingException notUtf8) {
-            // A comment may be in a code page, but a value must not be guessed.
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            if (text.lines().anyMatch(line -> line.indexOf('\uFFFD') >= 0 && !isComment(line))) {
-                throw new CliFailure("INVALID_CONFIG", file + " is not UTF-8 text; save it as UTF-8");
-            }
-            return text;
+            return SettingsText.strict(Files.readAllBytes(file));
+        } catch (IllegalArgumentException notText) {
+            throw new CliFailure("INVALID_CONFIG", file + " " + notText.getMessage());
         }
     }
 
@@ -61,11 +51,9 @@ final class AddedSettings {
     }
 
     private static Set<String> keysIn(String entry) {
-        Properties parsed = new Properties();
         try {
-            parsed.load(new StringReader(entry));
-            return parsed.stringPropertyNames();
-        } catch (IOException | IllegalArgumentException malformed) {
+            return SettingsText.properties(entry).keySet();
+        } catch (IllegalArgumentException malformed) {
             // The line is kept, and the broker says what is wrong with it.
             return Set.of();
         }

@@ -169,7 +169,7 @@ public final class LocalCluster {
         List<String> addresses = new ArrayList<>();
         for (int id : layout.brokerIds()) {
             Optional<String> address = layout.kafkaAddress(id);
-            if (address.isPresent() && Files.readString(layout.configFile(id)).contains("kafka://" + address.get())) {
+            if (address.isPresent() && AddedSettings.read(layout.configFile(id)).contains("kafka://" + address.get())) {
                 addresses.add(address.get());
             }
         }

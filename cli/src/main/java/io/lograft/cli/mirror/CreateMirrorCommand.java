@@ -1,6 +1,7 @@
 package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.MirrorJson;
+import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
@@ -25,7 +26,8 @@ import picocli.CommandLine.Option;
         name = "create",
         description = {
             "Start to copy topics, their settings and the offsets of groups from another cluster.",
-            "The topics are read-only here until you promote them. A PATTERN is a regular expression for whole names."
+            "The topics are read-only here until you promote them. A PATTERN is a regular expression for whole names,"
+                    + " or several with commas between."
         },
         footer = {"", "Example:", "  lograft mirror create old --from kafka-1:9092 --topic orders"})
 final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
@@ -59,8 +61,9 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
 
     @Option(
             names = "--throttle",
+            converter = ByteRate.class,
             paramLabel = "BYTES",
-            description = "The bytes per second that each broker fetches at most. Default: no limit.")
+            description = "The bytes per second that each broker fetches at most, such as 10MB. Default: no limit.")
     private long throttle;
 
     @Option(

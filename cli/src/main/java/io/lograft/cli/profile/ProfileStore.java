@@ -3,8 +3,8 @@ package io.lograft.cli.profile;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.OwnerFile;
+import io.lograft.model.SettingsText;
 import java.io.IOException;
-import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +50,8 @@ public final class ProfileStore {
         if (file.filter(Files::exists).isEmpty()) {
             return Profiles.NONE;
         }
-        try (Reader text = Files.newBufferedReader(file.get())) {
-            Properties properties = new Properties();
-            properties.load(text);
-            return parse(properties);
+        try {
+            return parse(SettingsText.properties(text(file.get())));
         } catch (IOException e) {
             throw new CliFailure("STORAGE_ERROR", file.get() + " cannot be read: " + FileTrouble.text(e));
         } catch (IllegalArgumentException | CliFailure e) {
@@ -77,19 +75,31 @@ public final class ProfileStore {
         }
     }
 
-    private static Profiles parse(Properties properties) {
+    private static String text(Path file) throws IOException {
+        try {
+            return SettingsText.strict(Files.readAllBytes(file));
+        } catch (IllegalArgumentException notText) {
+            throw new IllegalArgumentException("it " + notText.getMessage(), notText);
+        }
+    }
+
+    private static Profiles parse(Map<String, String> properties) {
         Profiles profiles = Profiles.NONE;
-        for (String key : properties.stringPropertyNames()) {
+        for (String key : properties.keySet()) {
             if (key.endsWith(BOOTSTRAP)) {
                 String name = key.substring(0, key.length() - BOOTSTRAP.length());
                 profiles = profiles.with(new Profile(
                         name,
-                        properties.getProperty(key),
-                        Optional.ofNullable(properties.getProperty(name + SECURITY))
-                                .map(Path::of)));
+                        value(properties, key).orElseThrow(),
+                        value(properties, name + SECURITY).map(Path::of)));
             }
         }
-        return profiles.using(Optional.ofNullable(properties.getProperty(USE)));
+        return profiles.using(value(properties, USE));
+    }
+
+    /** A person who edits the file may leave a space behind a value, or put it in quotes. */
+    private static Optional<String> value(Map<String, String> properties, String key) {
+        return Optional.ofNullable(properties.get(key)).map(text -> text.strip().replaceFirst("^\"(.*)\"$", "$1"));
     }
 
     private static byte[] content(Profiles profiles) throws IOException {

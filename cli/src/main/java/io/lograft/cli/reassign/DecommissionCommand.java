@@ -2,6 +2,7 @@ package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
+import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Patience;
@@ -50,6 +51,7 @@ public final class DecommissionCommand extends ReassignVerb {
 
     @Option(
             names = "--throttle",
+            converter = ByteRate.class,
             paramLabel = "BYTES_PER_SECOND",
             description = "The total rate at which each leader sends to new replicas. Default: no limit.")
     private Long throttle;

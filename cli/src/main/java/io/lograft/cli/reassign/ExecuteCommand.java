@@ -1,6 +1,7 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -44,6 +45,7 @@ final class ExecuteCommand extends ReassignVerb {
 
     @Option(
             names = "--throttle",
+            converter = ByteRate.class,
             paramLabel = "BYTES_PER_SECOND",
             description = "The total rate at which each leader sends to new replicas. Default: no limit.")
     private Long throttle;

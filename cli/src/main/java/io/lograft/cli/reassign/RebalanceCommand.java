@@ -1,6 +1,7 @@
 package io.lograft.cli.reassign;
 
 import io.lograft.broker.report.Json;
+import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -43,6 +44,7 @@ public final class RebalanceCommand extends ReassignVerb {
 
     @Option(
             names = "--throttle",
+            converter = ByteRate.class,
             paramLabel = "BYTES_PER_SECOND",
             description = "The total rate at which each leader sends to new replicas. Default: the rate at which"
                     + " clients write to those partitions, plus 50 MB a second.")

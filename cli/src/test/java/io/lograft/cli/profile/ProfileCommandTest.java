@@ -7,6 +7,7 @@ import io.lograft.client.fake.FakeCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class ProfileCommandTest {
@@ -124,6 +127,15 @@ class ProfileCommandTest {
 
         environment.clear();
         fails("profile create a -b localhost:1", "set HOME or XDG_CONFIG_HOME");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void theFileIsReadAsAnEditorSavesIt(String charset) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "\ufeffshop.bootstrap = \"localhost:1\"\r\nuse=shop \r\n", Charset.forName(charset));
+
+        assertThat(succeeds("profile list")).containsPattern("(?m)^shop +yes +localhost:1");
     }
 
     private String succeeds(String line) {

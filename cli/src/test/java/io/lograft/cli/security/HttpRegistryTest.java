@@ -16,6 +16,7 @@ import io.lograft.client.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry's client against a server with TLS. It is in this package, which can issue certificates. */
 final class HttpRegistryTest {
@@ -96,6 +99,24 @@ final class HttpRegistryTest {
         assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("not trusted; put its authority");
         Files.delete(files);
         assertThatThrownBy(() -> registry(url).fetch("/login")).hasMessageContaining("there is no directory");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void takesFilesAsWindowsSavesThem(String charset) throws IOException {
+        Map<String, String> texts =
+                Map.of("user", "a\n", "password", "b", "ca.crt", Files.readString(files.resolve("ca.crt")));
+        for (Map.Entry<String, String> text : texts.entrySet()) {
+            Files.writeString(
+                    files.resolve(text.getKey()),
+                    "\ufeff" + text.getValue().replace("\n", "\r\n"),
+                    Charset.forName(charset));
+        }
+        assertThat(registry(url).fetch("/login")).isEqualTo("Basic YTpi");
+
+        Files.writeString(files.resolve("password"), "gr\u00fcn", StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> registry(url).fetch("/login"))
+                .hasMessageEndingWith("password is not UTF-8 text; save it as UTF-8");
     }
 
     private HttpRegistry registry(String urls) {

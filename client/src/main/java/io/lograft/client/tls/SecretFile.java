@@ -1,6 +1,7 @@
 package io.lograft.client.tls;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -25,11 +26,21 @@ public final class SecretFile implements Supplier<String> {
 
     /** Reads once, as a pipe can be read. */
     public static String read(Path file) throws IOException {
-        return Pem.text(file)
+        return text(file)
                 .lines()
                 .findFirst()
                 .filter(line -> !line.isEmpty())
                 .orElseThrow(() -> new IOException("the first line of " + file + " is empty"));
+    }
+
+    private static String text(Path file) throws IOException {
+        try {
+            return Pem.text(file);
+        } catch (IOException unreadable) {
+            throw unreadable.getCause() instanceof CharacterCodingException
+                    ? new IOException(file + " is not UTF-8 text; save it as UTF-8", unreadable.getCause())
+                    : unreadable;
+        }
     }
 
     @Override

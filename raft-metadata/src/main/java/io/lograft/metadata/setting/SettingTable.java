@@ -412,7 +412,13 @@ public final class SettingTable {
                     matching(
                             "https?://(([A-Za-z0-9-]+\\.)*[A-Za-z0-9-]+|\\[[0-9A-Fa-f:.]+])(:\\d{1,5})?(/[\\w./-]*)?",
                             "https://HOST[:PORT] or http://HOST[:PORT], with no underscore in HOST"))
-            .described("The address of a store other than Amazon S3. The bucket's name is sent in the path.");
+            .described("The address of a store other than Amazon S3.");
+
+    public static final Setting<String> REMOTE_ADDRESSING = broker(
+                    REMOTE, "remote.storage.addressing", matching("path|virtual", "path or virtual"))
+            .described(
+                    "Where requests to remote.storage.endpoint name the bucket: in the path, which is the default, or"
+                            + " in the host name (virtual).");
 
     public static final Setting<String> REMOTE_REGION = broker(
                     REMOTE,

@@ -60,9 +60,10 @@ final class ConfigValues {
     static ConfigException refusal(Setting<?> key, SettingValue setting, String detail, String allowed) {
         String fault = "is not allowed" + detail + "; allowed: " + allowed;
         // A value may be refused just because it holds a key, as in s3://KEY:SECRET@BUCKET.
-        String shown = key.key().startsWith("remote.storage.")
-                ? Secrets.BY_FORM.ofSetting(key.key(), setting.text().replaceFirst("://.*@", "://user@"))
-                : setting.text();
+        String withoutLogin = setting.text().replaceFirst("(?s)://.*@", "://user@");
+        String shown = key.key().matches("remote\\.storage\\..*|.*\\.url")
+                ? Secrets.BY_FORM.ofSetting(key.key(), withoutLogin.replaceFirst("^[^/:]+:[^/].*@", "user@"))
+                : withoutLogin;
         return new ConfigException(List.of(new ConfigException.Fault(
                 key.key(),
                 key.key() + "=" + shown + " from " + setting.origin() + " " + fault,

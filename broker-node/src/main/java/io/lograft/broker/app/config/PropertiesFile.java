@@ -1,15 +1,12 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.model.TextEncoding;
+import io.lograft.model.SettingsText;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -27,9 +24,6 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
     /** Where a file that is none of ours would take long to read. */
     private static final long BYTES_MAX = 1 << 20;
 
-    /** The character that malformed UTF-8 decodes to. */
-    private static final char REPLACEMENT = '\uFFFD';
-
     /** Reads a file; the exception says in one line why it cannot be read. */
     static PropertiesFile read(Path file) throws ConfigException {
         String name = "configuration file " + file;
@@ -41,7 +35,7 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
             if (Files.size(file) > BYTES_MAX) {
                 throw new ConfigException(name + " has more than " + BYTES_MAX + " bytes");
             }
-            return parse(withoutInvisible(text(name, Files.readAllBytes(file))));
+            return parse(text(name, Files.readAllBytes(file)));
         } catch (NoSuchFileException e) {
             throw new ConfigException(name + " does not exist");
         } catch (AccessDeniedException e) {
@@ -51,29 +45,12 @@ record PropertiesFile(Map<String, String> settings, Set<String> repeated, boolea
         }
     }
 
-    /** The encoding of comments does not matter, and old files have names and umlauts there in a code page. */
     private static String text(String name, byte[] bytes) throws ConfigException {
         try {
-            return TextEncoding.decode(bytes);
-        } catch (CharacterCodingException notUtf8) {
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            List<String> lines = text.lines().toList();
-            for (int i = 0; i < lines.size(); i++) {
-                String line = lines.get(i).stripLeading();
-                if (line.indexOf(REPLACEMENT) >= 0 && !line.startsWith("#") && !line.startsWith("!")) {
-                    throw new ConfigException(name + " is not UTF-8 text in line " + (i + 1) + "; save it as UTF-8");
-                }
-            }
-            return text;
+            return SettingsText.strict(bytes);
+        } catch (IllegalArgumentException notText) {
+            throw new ConfigException(name + " " + notText.getMessage());
         }
-    }
-
-    /**
-     * Text of web pages has spaces that are none to a program, and files that were joined keep the marks they began
-     * with.
-     */
-    private static String withoutInvisible(String text) {
-        return text.replace('\u00a0', ' ').replace("\ufeff", "");
     }
 
     /** Throws IllegalArgumentException where a backslash and a u are followed by no character code. */

@@ -32,7 +32,8 @@ public record RemoteConfig(
         S3Access s3 = new S3Access(
                 values.optional(SettingTable.REMOTE_ENDPOINT),
                 values.optional(SettingTable.REMOTE_REGION),
-                values.optional(SettingTable.REMOTE_CREDENTIALS));
+                values.optional(SettingTable.REMOTE_CREDENTIALS),
+                values.optional(SettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")));
         Optional<String> fault = url.flatMap(s3::faultWith);
         if (fault.isPresent()) {
             throw new ConfigException(fault.get());

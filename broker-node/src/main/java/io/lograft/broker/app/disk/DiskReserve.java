@@ -7,6 +7,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.SplittableRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +72,7 @@ public final class DiskReserve {
         return isThere ? 0 : size;
     }
 
-    /** Real blocks: a file that was only made longer would keep no room. */
+    /** Writes random bytes. A sparse file would keep no room, nor would zeros on a file system that compresses. */
     private void take(long size) throws IOException {
         Path unfinished = directory.resolve(NAME + "-new");
         try (FileChannel channel = FileChannel.open(
@@ -79,10 +80,11 @@ public final class DiskReserve {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer zeros = ByteBuffer.allocate(BLOCK_BYTES);
+            SplittableRandom random = new SplittableRandom();
+            byte[] block = new byte[BLOCK_BYTES];
             for (long written = 0; written < size; ) {
-                zeros.clear().limit((int) Math.min(BLOCK_BYTES, size - written));
-                written += channel.write(zeros);
+                random.nextBytes(block);
+                written += channel.write(ByteBuffer.wrap(block, 0, (int) Math.min(BLOCK_BYTES, size - written)));
             }
             channel.force(false);
         }

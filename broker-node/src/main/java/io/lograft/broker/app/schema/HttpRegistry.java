@@ -63,8 +63,13 @@ public record HttpRegistry(List<RegistryAddress> addresses, Optional<Path> secur
                 case HttpURLConnection.HTTP_UNAUTHORIZED ->
                     throw new IOException("the credentials are missing or wrong (status 401); put the files user and"
                             + " password, or token, into the registry's security directory");
-                case HttpURLConnection.HTTP_FORBIDDEN ->
-                    throw new IOException("this user may not read " + path + " (status 403)");
+                case HttpURLConnection.HTTP_FORBIDDEN -> {
+                    // A user may have the right to a schema, but not to the subject that was guessed from the topic.
+                    if (!path.contains("&subject=")) {
+                        throw new IOException("this user may not read " + path + " (status 403)");
+                    }
+                    yield null;
+                }
                 default ->
                     throw new IOException("it answered with status " + status
                             + (status / 100 == 3 ? ", and redirects are not followed" : ""));

@@ -2,8 +2,12 @@ package io.lograft.broker.app.schema;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -15,35 +19,51 @@ import java.util.stream.Stream;
 public record RegistryAddress(String base, Optional<String> userInfo) {
     private static final int PORT_MAX = 65_535;
 
+    /** A password may have any character, so the credentials end at the last {@code @}. */
+    private static final Pattern PARTS = Pattern.compile("(?s)(https?://)(?:([^/:]*(?::.*)?)@)?(.*)");
+
+    /** URI finds no host in a name with an underscore, as containers have. */
+    private static final Pattern AUTHORITY = Pattern.compile("(?:[\\w.~-]+|\\[[\\w:.%]+])(?::\\d{0,5})?");
+
     /** Parses URLs with commas between them. Throws IllegalArgumentException, whose message has no password. */
     public static List<RegistryAddress> parseAll(String urls) {
-        return Stream.of(urls.split(",", -1)).map(url -> parse(url.strip())).toList();
+        return Stream.of(urls.split(",(?=\\s*\\w+://)", -1))
+                .map(url -> parse(url.strip()))
+                .toList();
     }
 
     private static RegistryAddress parse(String url) {
+        Matcher parts = PARTS.matcher(url);
+        if (!parts.matches()) {
+            throw wrongForm();
+        }
         URI uri;
         try {
-            uri = new URI(url);
+            uri = new URI(parts.group(1) + parts.group(3));
         } catch (URISyntaxException malformed) {
             throw new IllegalArgumentException("the URL is malformed: " + malformed.getReason());
         }
-        // The authority is split here, because URI finds no host in a name with an underscore, as containers have.
-        String authority = uri.getRawAuthority();
-        if (!("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))
-                || authority == null
+        if (uri.getRawAuthority() == null
+                || !AUTHORITY.matcher(uri.getRawAuthority()).matches()
                 || uri.getPort() > PORT_MAX
+                || uri.getRawPath().contains(",")
                 || uri.getRawQuery() != null
                 || uri.getRawFragment() != null) {
-            throw new IllegalArgumentException("the URL must be http://HOST[:PORT][/PATH], or the same with https");
+            throw wrongForm();
         }
-        int at = authority.lastIndexOf('@');
         return new RegistryAddress(
-                uri.getScheme() + "://" + authority.substring(at + 1)
-                        + uri.getRawPath().replaceAll("/+$", ""),
-                at < 0
-                        ? Optional.empty()
-                        : Optional.of(uri.getAuthority()
-                                .substring(0, uri.getAuthority().lastIndexOf('@'))));
+                parts.group(1) + uri.getRawAuthority() + uri.getRawPath().replaceAll("/+$", ""),
+                Optional.ofNullable(parts.group(2)).map(RegistryAddress::decoded));
+    }
+
+    /** A plus sign stands for itself, and so does a percent sign that begins no code. */
+    private static String decoded(String userInfo) {
+        return URLDecoder.decode(
+                userInfo.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+
+    private static IllegalArgumentException wrongForm() {
+        return new IllegalArgumentException("the URL must be http://HOST[:PORT][/PATH], or the same with https");
     }
 
     @Override

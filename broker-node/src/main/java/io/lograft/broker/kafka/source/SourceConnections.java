@@ -62,9 +62,10 @@ final class SourceConnections implements AutoCloseable {
         LogContext log = new LogContext();
         ChannelBuilder channels;
         try {
-            channels =
-                    ClientUtils.createChannelBuilder(new AdminClientConfig(properties.forClient()), Time.SYSTEM, log);
-        } catch (KafkaException | IllegalArgumentException | SecurityException wrong) {
+            AdminClientConfig config = new AdminClientConfig(properties.forClient());
+            allowTokenSources(config);
+            channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, log);
+        } catch (KafkaException | IllegalArgumentException | SecurityException | NoClassDefFoundError wrong) {
             throw properties.unusable(wrong);
         }
         metrics = new Metrics();
@@ -85,6 +86,30 @@ final class SourceConnections implements AutoCloseable {
                 versions,
                 log,
                 MetadataRecoveryStrategy.NONE);
+    }
+
+    /**
+     * Kafka's client reads only the URLs and files that system properties list, because its settings may come from
+     * strangers. A mirror's come from a file that the broker's operator has put there.
+     */
+    private static void allowTokenSources(AdminClientConfig config) {
+        allow("urls", config.getString(ClientFile.TOKEN_URL));
+        for (String file : List.of("file", "private.key.file", "template.file")) {
+            allow("files", config.getString("sasl.oauthbearer.assertion." + file));
+        }
+    }
+
+    private static void allow(String kind, String place) {
+        if (place != null) {
+            System.getProperties()
+                    .merge(
+                            "org.apache.kafka.sasl.oauthbearer.allowed." + kind,
+                            place,
+                            (listed, added) ->
+                                    List.of(listed.toString().split(",")).contains(place)
+                                            ? listed
+                                            : listed + "," + place);
+        }
     }
 
     <R> CompletableFuture<R> ask(Node node, AbstractRequest.Builder<?> request, Class<R> type) {
@@ -157,19 +182,23 @@ final class SourceConnections implements AutoCloseable {
         } else if (response.versionMismatch() != null) {
             call.answer()
                     .completeExceptionally(MirrorException.ofSource(address(call.node()) + " is too old for "
-                            + call.request().apiKey().name + ": "
+                            + call.request().apiKey().name + ", or does not offer it, and a mirror needs it: "
                             + response.versionMismatch().getMessage()));
         } else {
             call.answer().completeExceptionally(unreachable(call.node(), response.authenticationException()));
         }
     }
 
-    private MirrorException unreachable(Node node, AuthenticationException refusal) {
-        return MirrorException.ofSource(
-                refusal == null
-                        ? address(node) + " cannot be reached, or has closed the connection. It must speak Kafka's"
-                                + " protocol, and TLS or SASL need --from-config"
-                        : "signing in at " + address(node) + " failed: " + properties.describe(refusal));
+    MirrorException unreachable(Node node, AuthenticationException refusal) {
+        if (refusal != null) {
+            return MirrorException.ofSource(
+                    "signing in at " + address(node) + " failed: " + properties.whyRefused(refusal));
+        }
+        String advice = node.id() < 0
+                ? "It must speak Kafka's protocol, and " + properties.adviceOnProtocol()
+                : "The source advertises this address for its broker " + node.id()
+                        + ". If that broker runs, check its advertised.listeners";
+        return MirrorException.ofSource(address(node) + " cannot be reached, or has closed the connection. " + advice);
     }
 
     private static String address(Node node) {

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +23,9 @@ import org.apache.kafka.common.utils.Utils;
 final class SourceProperties {
     private static final Pattern SECRET_KEY =
             Pattern.compile("(?i).*(password|secret|jaas|\\.key|token|user\\.info)([.].*)?");
+    private static final Pattern QUOTED = Pattern.compile("'[^ ]*'");
+    private static final Pattern SYSTEM_PROPERTY =
+            Pattern.compile("'(org\\.apache\\.kafka|java\\.security)\\.[a-z.]+'");
     private static final int WORD_CHARS_MIN = 3;
     private static final int MESSAGE_CHARS_MAX = 500;
 
@@ -40,12 +45,20 @@ final class SourceProperties {
         boolean signsIn = settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "")
                 .toUpperCase(Locale.ROOT)
                 .contains("SASL");
-        if ((signsIn || !allowed.isBlank()) && !addresses(allowed).containsAll(addresses(source.address()))) {
-            throw new MirrorException(
-                    ErrorCode.INVALID_CONFIG,
-                    source.configFile() + " is used only for the addresses in its bootstrap.servers, so that its"
-                            + " credentials go nowhere else. Add " + source.address() + " there");
+        if ((signsIn || !allowed.isBlank()) && !lists(allowed, source)) {
+            throw notListed(source, ClientFile.SERVERS);
         }
+    }
+
+    static boolean lists(String servers, Mirror.Source source) {
+        return addresses(servers).containsAll(addresses(source.address()));
+    }
+
+    static MirrorException notListed(Mirror.Source source, String key) {
+        return new MirrorException(
+                ErrorCode.INVALID_CONFIG,
+                source.configFile() + " is used only for the addresses in its " + key + ", so that its"
+                        + " credentials go nowhere else. Add " + source.address() + " there");
     }
 
     private static List<String> addresses(String list) {
@@ -82,7 +95,10 @@ final class SourceProperties {
                 .distinct()
                 .collect(Collectors.joining(": "));
         // A secret can contain quotes, spaces and the like, so the parser may quote any part of it.
-        text = text.replaceAll("'[^ ]*'", "'...'");
+        text = QUOTED.matcher(text)
+                .replaceAll(word -> SYSTEM_PROPERTY.matcher(word.group()).matches()
+                        ? Matcher.quoteReplacement(word.group())
+                        : "'...'");
         for (String word : secretWords()) {
             text = text.replaceAll("(?<![\\p{Alnum}])" + Pattern.quote(word) + "(?![\\p{Alnum}])", "...");
         }
@@ -93,13 +109,43 @@ final class SourceProperties {
         return settings.entrySet().stream()
                 .filter(setting -> SECRET_KEY.matcher(setting.getKey()).matches())
                 .flatMap(setting -> Stream.of(setting.getValue().split("[\\s\"';=]+")))
-                .filter(word -> word.length() >= WORD_CHARS_MIN && !word.matches("username|password|required"))
+                .filter(word -> word.length() >= WORD_CHARS_MIN
+                        && !word.matches("username|password|required|[a-z.]+\\.\\w+LoginModule"))
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
     }
 
     MirrorException unusable(Throwable failure) {
-        return new MirrorException(
-                ErrorCode.INVALID_CONFIG, source.configFile() + " cannot be used: " + describe(failure));
+        String reason = describe(failure);
+        if (settings.values().stream().anyMatch(value -> value.contains("software.amazon.msk"))) {
+            reason = "Lograft does not include the library for MSK's IAM login. Sign in with SCRAM or a client"
+                    + " certificate instead (" + reason + ")";
+        } else if (reason.contains("JAAS configuration") && !settings.containsKey(ClientFile.JAAS)) {
+            reason = "SASL needs " + ClientFile.JAAS + ", or sasl.username and sasl.password";
+        }
+        return ClientFile.refusal(source, reason);
+    }
+
+    String whyRefused(Throwable refusal) {
+        String reason = describe(refusal);
+        return reason.contains("PKIX path building")
+                ? "its certificate is not trusted. Name its CA with ssl.truststore.location or ssl.ca.location in "
+                        + source.configFile() + ". Certificates are always verified"
+                : reason;
+    }
+
+    /** What to check if the given address does not answer. */
+    String adviceOnProtocol() {
+        if (source.configFile().isEmpty()) {
+            return "TLS or SASL need --from-config";
+        }
+        if (settings.containsKey(ClientFile.PROTOCOL)) {
+            return "its listener must fit " + ClientFile.PROTOCOL + " in " + source.configFile();
+        }
+        Optional<String> similar = settings.keySet().stream()
+                .filter(key -> key.matches("(?i)[\\w.-]{0,64}security[._-]protocol"))
+                .findFirst();
+        return "TLS or SASL need " + ClientFile.PROTOCOL + ", which " + source.configFile() + " does not have"
+                + similar.map(key -> " (" + key + " is not used)").orElse("");
     }
 }

@@ -57,6 +57,11 @@ final class NioLogFile implements LogFile {
         }
     }
 
+    @Override
+    public boolean overwritesInPlace() throws IOException {
+        return store.overwritesInPlace();
+    }
+
     /** The path, for a caller that holds the lock of the names. */
     String pathNow() {
         return path;

@@ -63,9 +63,7 @@ final class MirrorCreation {
             check(mirror);
             TopicSync topics = source.await(TopicSync.read(context, mirror, source, view));
             checkCircle(topics);
-            filter.idlePatterns(view.topics().keySet())
-                    .forEach(pattern -> response.addNotes(
-                            "the regular expression '" + pattern + "' matches no topic of the source yet"));
+            response.addAllNotes(filter.notesOnTopics(view.topics().keySet()));
             listGroups(mirror, source, view, topics.plans().keySet());
             List<AccessRule> acls = request.getAcls() ? copied(source.await(source.acls(view.anyBroker()))) : List.of();
             Map<String, String> refusals = request.getValidateOnly() ? Map.of() : create(mirror, topics, acls);
@@ -78,7 +76,7 @@ final class MirrorCreation {
 
     /** The address is not repeated in the refusal, because a wrong one may hold a password. */
     private static void checkOptions(MirrorOptions options) {
-        List<String> addresses = List.of(options.getSource().split(",", -1));
+        List<String> addresses = List.of(address(options).split(",", -1));
         boolean areValid = addresses.stream()
                 .map(ADDRESS::matcher)
                 .allMatch(address -> address.matches() && Integer.parseInt(address.group(2)) <= PORT_MAX);
@@ -92,12 +90,18 @@ final class MirrorCreation {
         }
     }
 
+    /** Kafka's clients ignore spaces, and a listener's name before an address, as in {@code PLAINTEXT://HOST:PORT}. */
+    static String address(MirrorOptions options) {
+        return options.getSource().replace(" ", "").replaceAll("(^|,)[\\w-]+://", "$1");
+    }
+
     private Mirror mirror(String clusterId) {
         MirrorOptions options = request.getOptions();
         return new Mirror(
                 request.getName(),
-                new Mirror.Source(options.getSource(), options.getConfigFile(), clusterId),
-                new Mirror.Selection(options.getTopicsList(), options.getExcludedTopicsList(), options.getGroupsList()),
+                new Mirror.Source(address(options), options.getConfigFile(), clusterId),
+                NameFilter.withListsSplit(new Mirror.Selection(
+                        options.getTopicsList(), options.getExcludedTopicsList(), options.getGroupsList())),
                 options.getThrottleBytesPerSecond(),
                 options.getKeep(),
                 Mirror.State.RUNNING);
@@ -125,6 +129,7 @@ final class MirrorCreation {
         try {
             SortedMap<String, SourceCluster.GroupState> groups = source.await(OffsetSync.groups(mirror, source, view));
             response.addAllNotes(OffsetSync.notesOn(groups));
+            response.addAllNotes(new NameFilter(mirror.selection()).notesOnGroups(groups.keySet()));
             groups.forEach((name, group) -> {
                 if (group.offsets().keySet().stream().anyMatch(partition -> topics.contains(partition.topic()))) {
                     response.addGroups(name);

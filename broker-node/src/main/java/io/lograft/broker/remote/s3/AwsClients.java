@@ -67,7 +67,7 @@ final class AwsClients {
                 .serviceConfiguration(service -> service.chunkedEncodingEnabled(false));
         if (bucket.endpoint().isPresent()) {
             return builder.endpointOverride(bucket.endpoint().get())
-                    .forcePathStyle(true)
+                    .forcePathStyle(!bucket.isVirtualHosted())
                     .build();
         }
         // Otherwise a variable AWS_ENDPOINT_URL that was meant for another program would divert the records.

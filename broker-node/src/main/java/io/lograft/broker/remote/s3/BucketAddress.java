@@ -13,7 +13,13 @@ import java.util.stream.Stream;
  * @param endpoint empty for Amazon's S3
  * @param credentials the value of {@code remote.storage.credentials}
  */
-record BucketAddress(String name, String prefix, Optional<URI> endpoint, String region, String credentials) {
+record BucketAddress(
+        String name,
+        String prefix,
+        Optional<URI> endpoint,
+        String region,
+        String credentials,
+        boolean isVirtualHosted) {
     /** Stores that have no regions expect this one in signatures. */
     private static final String USUAL_REGION = "us-east-1";
 
@@ -30,7 +36,8 @@ record BucketAddress(String name, String prefix, Optional<URI> endpoint, String 
                 prefix,
                 access.endpoint().map(URI::create),
                 access.region().orElse(USUAL_REGION),
-                access.credentials().orElseThrow());
+                access.credentials().orElseThrow(),
+                access.isVirtualHosted());
     }
 
     @Override

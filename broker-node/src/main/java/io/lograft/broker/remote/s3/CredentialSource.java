@@ -2,7 +2,6 @@ package io.lograft.broker.remote.s3;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +69,7 @@ record CredentialSource(AwsCredentialsProvider provider, List<SdkAutoCloseable> 
                     .roleArn(required(environment, "AWS_ROLE_ARN"))
                     .roleSessionName(
                             variable(environment, "AWS_ROLE_SESSION_NAME").orElse("lograft"))
-                    .webIdentityToken(Files.readString(token).strip())
+                    .webIdentityToken(KeyFile.read(token).strip())
                     .build();
         } catch (IOException failed) {
             throw KeyFile.unreadable(token, failed);

@@ -1,8 +1,8 @@
 package io.lograft.broker.remote.s3;
 
+import io.lograft.model.SettingsText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -47,7 +47,8 @@ record KeyFile(Path path) implements AwsCredentialsProvider {
         Map<KeyText.Part, String> parts = new HashMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
             for (Path file : files) {
-                String name = file.getFileName().toString();
+                // Notepad adds this ending.
+                String name = file.getFileName().toString().replaceFirst("\\.txt$", "");
                 if (KeyText.Part.named(name).isPresent()) {
                     KeyText.add(parts, name, read(file));
                 }
@@ -56,9 +57,9 @@ record KeyFile(Path path) implements AwsCredentialsProvider {
         return parts;
     }
 
-    private static String read(Path file) throws IOException {
+    static String read(Path file) throws IOException {
         try (InputStream bytes = Files.newInputStream(file)) {
-            return new String(bytes.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+            return SettingsText.lenient(bytes.readNBytes(BYTES_MAX));
         }
     }
 

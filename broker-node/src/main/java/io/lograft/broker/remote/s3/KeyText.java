@@ -38,24 +38,31 @@ final class KeyText {
     private static final String DEFAULT_PROFILE = "default";
     private static final Pattern PROFILE = Pattern.compile("\\[\\s*(?:profile\\s+)?([^\\]]*?)\\s*].*");
     private static final Pattern ASSIGNMENT =
-            Pattern.compile("(?:export\\s+)?([^=:]+?)\\s*[=:]\\s*(.*?)(?:\\s+[#;].*)?");
-    private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
+            Pattern.compile("(?i:export\\s+|set\\s+|\\$env:)?+([^=:]+?)\\s*[=:]\\s*(.*?)(?:\\s+[#;].*)?");
+    private static final Pattern QUOTED = Pattern.compile("[\"'\u201c\u201e\u2018](.*)[\"'\u201d\u201c\u2019]");
+
+    /** Spreadsheets choose the separator by the user's language. */
+    private static final String SEPARATOR = "[,;\t]";
+
+    /** A spreadsheet's empty row, or its line that names the separator. */
+    private static final Pattern NO_ROW = Pattern.compile("[,;\\s]*|sep=.?");
 
     private KeyText() {}
 
     /** The parts that the text has. */
     static Map<Part, String> parse(String content) {
-        String text = content.replace("\uFEFF", "").strip();
+        String text = content.strip();
         if (text.startsWith("{")) {
             return fromJson(text);
         }
         List<String> lines = text.lines()
                 .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#") && !line.startsWith(";"))
+                .map(line -> line.replaceFirst("(?i)^set\\s+\"(.*)\"$", "$1"))
+                .filter(line -> !NO_ROW.matcher(line).matches() && !line.startsWith("#") && !line.startsWith(";"))
                 .toList();
         Map<Part, String> parts = fromAssignments(lines);
         if (parts.isEmpty() && lines.size() == 2) {
-            addColumns(parts, lines.get(0).split(",", -1), lines.get(1).split(",", -1));
+            addColumns(parts, lines.get(0).split(SEPARATOR, -1), lines.get(1).split(SEPARATOR, -1));
         } else if (parts.isEmpty() && lines.size() == 1) {
             addColumns(
                     parts, new String[] {"accessKey", "secretKey"}, lines.get(0).split(":", 2));
@@ -116,7 +123,7 @@ final class KeyText {
     /** Ignores other names than those of parts, and empty values. */
     static void add(Map<Part, String> parts, String name, String text) {
         Matcher quoted = QUOTED.matcher(text.strip());
-        String value = quoted.matches() ? quoted.group(2) : text.strip();
+        String value = quoted.matches() ? quoted.group(1) : text.strip();
         Optional<Part> part = Part.named(name);
         if (part.isPresent() && !value.isEmpty() && !value.equals(parts.computeIfAbsent(part.get(), any -> value))) {
             throw SdkClientException.create("it has several different keys");

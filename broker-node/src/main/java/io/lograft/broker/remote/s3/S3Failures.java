@@ -31,8 +31,15 @@ final class S3Failures {
     static String explain(RuntimeException failure, BucketAddress bucket, String permission, AwsCredentials used) {
         String reason = failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null
                 ? refused(refusal, bucket, permission)
-                : unanswered(failure, bucket.endpoint().isPresent() ? "endpoint" : "region");
+                : unanswered(failure, settingOfHost(bucket));
         return oneLine(without(used, reason));
+    }
+
+    private static String settingOfHost(BucketAddress bucket) {
+        if (bucket.endpoint().isEmpty()) {
+            return "region";
+        }
+        return bucket.isVirtualHosted() ? "endpoint and remote.storage.addressing" : "endpoint";
     }
 
     private static String refused(AwsServiceException refusal, BucketAddress bucket, String permission) {
@@ -56,6 +63,8 @@ final class S3Failures {
             case "ExpiredToken", "InvalidToken" -> "the session token from " + source + " has expired or is wrong";
             case "AccessDenied" ->
                 "the key from " + source + " needs the permission " + permission + " (" + answer + ")";
+            case "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
+                "the store wants the bucket in the host name; set remote.storage.addressing=virtual";
             case "RequestTimeTooSkewed" -> "the clocks of this broker and of the store differ too much";
             case "AuthorizationHeaderMalformed",
                     "IllegalLocationConstraintException",
@@ -77,7 +86,8 @@ final class S3Failures {
         } else if (has(failure, ConnectException.class) || has(failure, NoRouteToHostException.class)) {
             return "cannot connect; start the store, or " + advice;
         } else if (has(failure, CertificateException.class)) {
-            return "the store's certificate is not trusted: " + innermost(failure);
+            return "the store's certificate is not trusted: " + innermost(failure)
+                    + "; for a CA of your own, give the broker -Djavax.net.ssl.trustStore=FILE";
         } else if (has(failure, SSLException.class)) {
             return "TLS failed: " + innermost(failure) + "; " + advice;
         }

@@ -12,10 +12,17 @@ import java.util.Optional;
  * @param endpoint empty for Amazon's S3
  * @param region may be empty if there is an endpoint
  * @param credentials where the keys come from, never the keys themselves
+ * @param isVirtualHosted whether requests to the endpoint name the bucket in the host name, and not in the path
  */
-public record S3Access(Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
+public record S3Access(
+        Optional<String> endpoint, Optional<String> region, Optional<String> credentials, boolean isVirtualHosted) {
     public static final String SCHEME = "s3://";
     public static final S3Access NONE = new S3Access(Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** With the bucket in the path. */
+    public S3Access(Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
+        this(endpoint, region, credentials, false);
+    }
 
     /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
     public Optional<String> faultWith(String url) {

@@ -217,13 +217,24 @@ class ConfigLoaderTest {
                 "remote.storage.url=s3://history?secret=hunter22",
                 "remote.storage.endpoint=https://id:hunter22@store",
                 "remote.storage.endpoint=store:9000",
+                "schema.registry.url=https://id:hunter22@registry",
+                "schema.registry.url=https://id:a/hunter22@registry:8081",
+                "schema.registry.url=id:hunter22@registry",
                 "remote.storage.credentials=id:hunter22"
             })
-    void aWrongSettingOfRemoteStorageIsRefusedWithoutItsSecret(String setting) {
+    void aWrongAddressIsRefusedWithoutItsSecret(String setting) {
         assertThatThrownBy(() -> load(setting))
                 .hasMessageContaining(setting.substring(0, setting.indexOf('=')))
                 .hasMessageContaining("allowed: ")
                 .hasMessageNotContaining("hunter22");
+    }
+
+    @Test
+    void theBucketIsNamedInTheHostOnlyOnRequest() throws Exception {
+        assertThat(load("remote.storage.addressing=virtual").remote().s3().isVirtualHosted())
+                .isTrue();
+        assertThat(load("remote.storage.region=r").remote().s3().isVirtualHosted())
+                .isFalse();
     }
 
     @Test

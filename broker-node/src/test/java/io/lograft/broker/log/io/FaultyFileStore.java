@@ -154,6 +154,7 @@ public final class FaultyFileStore implements FileStore {
     private long operations;
     private long faultAt = -1;
     private Fault fault;
+    private boolean isCopyOnWrite;
     private boolean isPowerless;
     private boolean lacksDescriptors;
     private long capacityBytes = Long.MAX_VALUE;
@@ -513,6 +514,11 @@ public final class FaultyFileStore implements FileStore {
         return "disk in memory";
     }
 
+    /** From now on the disk behaves like ZFS. */
+    public void copyOnWrite() {
+        isCopyOnWrite = true;
+    }
+
     private final class OpenFile implements LogFile {
         private final String path;
         private final Contents contents;
@@ -523,6 +529,11 @@ public final class FaultyFileStore implements FileStore {
             this.path = path;
             this.contents = contents;
             this.isWritable = isWritable;
+        }
+
+        @Override
+        public boolean overwritesInPlace() {
+            return !isCopyOnWrite;
         }
 
         @Override

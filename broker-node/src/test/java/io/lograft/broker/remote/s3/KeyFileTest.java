@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,12 @@ final class KeyFileTest {
                 "{\"url\":\"http://localhost\",\"accessKey\":\"ID\",\"secretKey\":\"a/b+c=\",\"api\":\"s3v4\"}",
                 "\uFEFFAccess key ID,Secret access key\r\nID,a/b+c=\r\n",
                 "User name,Password,Access key ID,Secret access key\nu,,ID,a/b+c=",
+                "sep=;\r\n\"Access key ID\";\"Secret access key\";\r\n\"ID\";\"a/b+c=\";\r\n;;\r\n",
+                "Access key ID\tSecret access key\nID\ta/b+c=\n\t\n",
+                "Access key ID,Secret access key\nID,a/b+c=\n,\n",
+                "SET AWS_ACCESS_KEY_ID=ID\r\nset \"AWS_SECRET_ACCESS_KEY=a/b+c=\"\r\n",
+                "$Env:AWS_ACCESS_KEY_ID=\"ID\"\r\n$Env:AWS_SECRET_ACCESS_KEY=\"a/b+c=\"\r\n",
+                "aws_access_key_id\u00a0=\u00a0ID\naws_secret_access_key = \u201ca/b+c=\u201d\u00a0\n",
                 "ID:a/b+c=\n"
             })
     void keysAreFoundInTheFormsThatToolsWrite(String text) throws IOException {
@@ -64,5 +71,18 @@ final class KeyFileTest {
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("hunter2")
                 .hasNoCause();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aByteOrderMarkIsNoPartOfAKey(String name) throws IOException {
+        Charset charset = Charset.forName(name);
+        Path file = Files.writeString(directory.resolve("keys"), "\ufeffID:S\r\n", charset);
+        Files.writeString(directory.resolve("AWS_ACCESS_KEY_ID"), "\ufeffID\r\n", charset);
+        Files.writeString(directory.resolve("AWS_SECRET_ACCESS_KEY.txt"), "\ufeffS\r\n", charset);
+
+        assertThat(new KeyFile(file).resolveCredentials())
+                .isEqualTo(new KeyFile(directory).resolveCredentials())
+                .isEqualTo(AwsBasicCredentials.create("ID", "S"));
     }
 }

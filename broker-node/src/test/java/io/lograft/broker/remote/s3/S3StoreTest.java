@@ -277,6 +277,19 @@ final class S3StoreTest {
                 .hasPath("/logs/a");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, https://store.test/history/a", "true, https://history.store.test/a"})
+    void theBucketIsInThePathOrInTheHostName(boolean isVirtualHosted, String expected) {
+        Unconnected http = new Unconnected();
+        S3Access access = new S3Access(
+                Optional.of("https://store.test"), Optional.empty(), Optional.of("environment"), isVirtualHosted);
+        opened.add(new S3Store(BucketAddress.at("s3://history", access), KEYS, http, AwsClients.CALL_MAX));
+
+        assertThatThrownBy(() -> opened.getLast().get("a")).hasMessageContaining("the host is unknown");
+
+        assertThat(http.asked).hasToString(expected);
+    }
+
     /** Notes where a request would go, and opens no socket. */
     private static final class Unconnected implements SdkHttpClient, ExecutableHttpRequest {
         URI asked;
