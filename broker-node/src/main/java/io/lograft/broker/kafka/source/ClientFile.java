@@ -109,6 +109,7 @@ public final class ClientFile {
     private static String clusterPrefix(Mirror.Source source, Map<String, String> all) {
         List<String> keys = all.keySet().stream()
                 .filter(key -> key.equals(SERVERS) || key.endsWith("." + SERVERS))
+                .filter(key -> !all.get(key).isEmpty())
                 .toList();
         if (keys.isEmpty()) {
             return Stream.of("source.cluster.", "source.")

@@ -90,6 +90,11 @@ final class ClientFileTest {
     }
 
     @Test
+    void aFileWithoutALoginMayLeaveItsAddressesEmpty() {
+        assertThat(parse("bootstrap.servers=~security.protocol=ssl")).containsEntry(ClientFile.PROTOCOL, "SSL");
+    }
+
+    @Test
     void noClusterGetsThePasswordOfAnother() {
         assertThatThrownBy(() -> parse("a.bootstrap.servers=127.0.0.1:2~b.bootstrap.servers=127.0.0.1:3"))
                 .hasMessageContaining("in its a.bootstrap.servers or b.bootstrap.servers");
