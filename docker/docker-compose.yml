@@ -52,6 +52,8 @@ x-broker: &broker
         case $$port in *:*) published=$${port%:*} ;; *) published=$$PUBLISHED_AT ;; esac
         case $$published in "" | 127.0.0.1 | 0.0.0.0 | :: | "[::]" | "$$PUBLISHED_AT") published=$$OUTSIDE ;; esac
         id=$$((id + 1))
+        # A port that Docker chooses, as with 0 or a range, is not known in here.
+        case $${port##*:} in "" | 0 | *[!0-9]*) continue ;; esac
         external=$${external:+$$external,}$$id@$$published:$${port##*:}
       done
       export LOGRAFT_ADVERTISED_EXTERNAL_ADDRESSES=$$external

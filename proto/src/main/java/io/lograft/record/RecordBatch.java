@@ -10,6 +10,8 @@ import java.util.zip.CRC32C;
  * while one of them writes.
  */
 public final class RecordBatch {
+    /** No topic takes a larger batch, because one must fit into a message of 16 MiB between brokers. */
+    public static final int SIZE_BYTES_LIMIT = (16 << 20) - (4 << 10);
 
     private final ByteBuffer buffer;
     /** Null until it is asked for, and after each write through this view. */

@@ -58,6 +58,10 @@ public record Caller(
         return may(Operation.DESCRIBE, Resource.CLUSTER) || may(Operation.DESCRIBE, Resource.group(group));
     }
 
+    public Optional<Refusal> refusalToWrite(String topic) {
+        return refusal(Operation.WRITE, Resource.topic(topic));
+    }
+
     public Optional<Refusal> refusal(Operation operation, Resource resource) {
         return refusal(operation, resource, () -> "");
     }

@@ -227,10 +227,16 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private <Q, R> StreamObserver<Q> publish(
             PublishForm<Q, R> form, PublishSession.Limits limits, StreamObserver<R> responses) {
         Optional<Identity> user = signedInUser();
+        Optional<Caller> caller = Callers.current();
         Tenant tenant = tenant();
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
         PublishSession<Q, R> session = new PublishSession<>(
-                form, (ServerCallStreamObserver<R>) responses, name -> gateway.writer(name, user), limits, queued);
+                form,
+                (ServerCallStreamObserver<R>) responses,
+                name -> gateway.writer(name, user),
+                topic -> caller.flatMap(known -> known.refusalToWrite(topic)),
+                limits,
+                queued);
         Runnable released = () -> {
             publishSessions.remove(session);
             queued.close();

@@ -3,6 +3,7 @@ package io.lograft.broker.gateway;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.broker.access.Refusal;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishOneRequest;
@@ -11,6 +12,9 @@ import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -47,6 +51,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
 
     private final PublishForm<Q, R> form;
     private final Function<String, RecordWriter> writers;
+    private final Function<String, Optional<Refusal>> refusals;
     private final Limits limits;
     private final PublishOrder order = new PublishOrder();
     /** Owned by: the stream's thread. Null before the first record. */
@@ -68,16 +73,19 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
      * Begins to read.
      *
      * @param writers makes the stream's writer from the producer's name, which may be empty
+     * @param refusals tells why the client may not write to a topic. Only the records for that topic fail
      */
     PublishSession(
             PublishForm<Q, R> form,
             ServerCallStreamObserver<R> observer,
             Function<String, RecordWriter> writers,
+            Function<String, Optional<Refusal>> refusals,
             Limits limits,
             QueuedBytes memory) {
         super(observer, memory);
         this.form = form;
         this.writers = writers;
+        this.refusals = refusals;
         this.limits = limits;
         begin();
     }
@@ -140,8 +148,18 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         for (Entry entry = next(); entry != null; entry = next()) {
             PublishBatchRequest request = entry.request;
             entry.request = null;
+            Map<String, Optional<Refusal>> byTopic = new HashMap<>();
             for (int index = 0; index < request.getRecordsCount() && isOpen(); index++) {
-                write(entry, index, request.getRecords(index), request.getFirstSequence() + index);
+                PublishOneRequest record = request.getRecords(index);
+                Optional<Refusal> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
+                if (refusal.isPresent()) {
+                    answered(
+                            entry,
+                            index,
+                            failure(refusal.get().code(), refusal.get().message()));
+                } else {
+                    write(entry, index, record, request.getFirstSequence() + index);
+                }
             }
         }
     }

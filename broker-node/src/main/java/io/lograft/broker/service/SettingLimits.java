@@ -34,8 +34,7 @@ public final class SettingLimits {
         int least = startedWith(broker, SettingTable.GROUP_SESSION_MIN);
         int most = startedWith(broker, SettingTable.GROUP_SESSION_MAX);
         return Optional.ofNullable(written.get(session.keys().group()))
-                .map(session::plainIfUnderstood)
-                .filter(session::allows)
+                .filter(value -> isUnderstood(session, value))
                 .map(session::read)
                 .filter(ms -> ms < least || ms > most)
                 .map(ms -> CommandReply.refused(
@@ -72,11 +71,20 @@ public final class SettingLimits {
         List<Excess> found = new ArrayList<>();
         settings.forEach((key, value) -> {
             Setting<?> setting = table.apply(key);
-            if (setting != null && setting.allows(setting.plainIfUnderstood(value)) && setting.isAdjusted(value)) {
+            if (setting != null && isUnderstood(setting, value) && setting.isAdjusted(value)) {
                 found.add(new Excess(key, value.strip(), setting.plain(value)));
             }
         });
         return found;
+    }
+
+    /** The quorum also stores numbers in forms that people's input is not read in, such as the digits of other scripts. */
+    private static boolean isUnderstood(Setting<?> setting, String written) {
+        try {
+            return setting.allows(setting.plain(written));
+        } catch (IllegalArgumentException notUnderstood) {
+            return false;
+        }
     }
 
     private static Optional<CommandReply> refusal(List<Excess> excesses) {

@@ -22,7 +22,7 @@ final class StoredExcessesTest {
         List<String> warnings = new ArrayList<>();
         StoredExcesses excesses = new StoredExcesses(warnings::add);
         for (Map<String, String> change :
-                List.of(Map.of("max.message.bytes", "52428800"), Map.of("retention.ms", "5"))) {
+                List.of(Map.of("max.message.bytes", "52428800"), Map.of("retention.ms", "\uff18\uff16"))) {
             ClusterImage before = metadata.image();
             metadata.tell((index, records, now) -> excesses.imageChanged(before, now, Optional.of(records)));
             metadata.submit(new MetadataCommand.AlterTopic("scans", new TreeMap<>(change), new TreeSet<>(), false));

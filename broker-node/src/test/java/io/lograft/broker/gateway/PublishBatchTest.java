@@ -3,6 +3,7 @@ package io.lograft.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.lograft.broker.access.Refusal;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.model.ErrorCode;
@@ -16,6 +17,7 @@ import io.lograft.wire.RemoteError;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,8 +26,13 @@ final class PublishBatchTest {
     private final FakeCall<PublishBatchResponse> call = new FakeCall<>();
     private final FakeWriter writer = new FakeWriter();
     private final QueuedBytes memory = new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here"));
-    private final PublishSession<PublishBatchRequest, PublishBatchResponse> session =
-            new PublishSession<>(PublishForm.BATCH, call, name -> writer, new PublishSession.Limits(4, 1_000), memory);
+    private final PublishSession<PublishBatchRequest, PublishBatchResponse> session = new PublishSession<>(
+            PublishForm.BATCH,
+            call,
+            name -> writer,
+            PublishBatchTest::refusal,
+            new PublishSession.Limits(4, 1_000),
+            memory);
     private final Thread thread = Thread.ofVirtual().start(session::run);
 
     @AfterEach
@@ -56,6 +63,25 @@ final class PublishBatchTest {
                 .containsExactly("0: 20", "1: partition -1 is negative", "2: 21");
     }
 
+    private static Optional<Refusal> refusal(String topic) {
+        return Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "may not write " + topic))
+                .filter(why -> topic.equals("wages"));
+    }
+
+    @Test
+    void aRecordForAForbiddenTopicFailsAlone() throws InterruptedException {
+        PublishBatchRequest.Builder batch = named(2, 10);
+        batch.getRecordsBuilder(0).setTopic("wages");
+        session.onNext(batch.build());
+        FakeWriter.Write second = writer.next();
+        acknowledge(second, 20);
+
+        assertThat(second.sequence()).isEqualTo(11);
+        assertThat(call.sent.remove().getResultsList())
+                .extracting(result -> result.getFailure().getMessage())
+                .containsExactly("may not write wages", "");
+    }
+
     @Test
     void aBatchPastTheLimitEndsTheStream() {
         session.onNext(batch(PublishOrder.BATCH_RECORDS_MAX + 1).build());
@@ -74,7 +100,13 @@ final class PublishBatchTest {
             // There is room for the batch's bytes, but not for its objects.
             assertThat(others.tryTake(budgets.queuedRequests().shareMax() - 2L * tiny.getSerializedSize()))
                     .isTrue();
-            new PublishSession<>(PublishForm.BATCH, refused, name -> writer, new PublishSession.Limits(4, 1_000), own)
+            new PublishSession<>(
+                            PublishForm.BATCH,
+                            refused,
+                            name -> writer,
+                            PublishBatchTest::refusal,
+                            new PublishSession.Limits(4, 1_000),
+                            own)
                     .onNext(tiny);
         }
 

@@ -15,6 +15,7 @@ import io.lograft.record.NamedProducerId;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,7 @@ final class PublishSessionTest {
             PublishForm.SINGLE,
             call,
             this::writer,
+            topic -> Optional.empty(),
             LIMITS,
             new QueuedBytes(Budgets.ofThisProcess(), Tenant.at("here")));
     private final Thread thread = Thread.ofVirtual().start(session::run);

@@ -10,6 +10,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
+import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ import java.util.TreeMap;
  * say; these come once all its records are there. So an import that was interrupted finds all that it wrote.
  */
 final class TopicImport {
+    private static final String BATCH_LIMIT = "max.message.bytes";
+
     /** The settings of a topic that is being imported. */
     private static final Map<String, String> MEANWHILE =
             Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
@@ -184,6 +187,9 @@ final class TopicImport {
             return;
         }
         Map<String, String> wanted = new TreeMap<>(source.settings());
+        if (lowersBatchLimit()) {
+            wanted.put(BATCH_LIMIT, Integer.toString(RecordBatch.SIZE_BYTES_LIMIT));
+        }
         wanted.putAll(options);
         Map<String, String> last = new TreeMap<>(wanted);
         last.keySet().retainAll(MEANWHILE.keySet());
@@ -194,6 +200,14 @@ final class TopicImport {
                 .filter(key -> !last.containsKey(key))
                 .toList();
         refusalOf(last, removed).ifPresent(reason -> last.keySet().forEach(key -> refusedSettings.put(key, reason)));
+    }
+
+    /** A limit that is too high would be refused, and leave the topic with the far lower default. */
+    private boolean lowersBatchLimit() {
+        String limit = source.settings().getOrDefault(BATCH_LIMIT, "");
+        return !options.containsKey(BATCH_LIMIT)
+                && limit.matches("[0-9]{1,18}")
+                && Long.parseLong(limit) > RecordBatch.SIZE_BYTES_LIMIT;
     }
 
     /** Each by itself where all at once are refused, as some of Kafka's settings do not exist here. */
@@ -219,6 +233,10 @@ final class TopicImport {
 
     /** Reports the refused settings. The import is incomplete without an option or a setting of retention. */
     void reportSettings(ImportReport report) {
+        if (lowersBatchLimit()) {
+            report.note("topic " + source.name() + " has " + BATCH_LIMIT + "=" + RecordBatch.SIZE_BYTES_LIMIT
+                    + " in place of " + source.settings().get(BATCH_LIMIT) + ", which is beyond what Lograft supports");
+        }
         List<String> ignored = new ArrayList<>();
         refusedSettings.forEach((key, reason) -> {
             if (options.containsKey(key) || MEANWHILE.containsKey(key)) {

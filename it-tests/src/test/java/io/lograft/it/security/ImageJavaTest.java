@@ -9,6 +9,7 @@ import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
 import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
 import io.lograft.it.Shell;
 import io.lograft.it.remote.S3Program;
@@ -186,7 +187,11 @@ class ImageJavaTest {
                         .replace(" ", ""))
                 .contains("\"avro\":\"hi\"", "\"proto\":\"hi\"", "\"json\":\"hi\"");
         assertThat(console("")).contains("<html");
-        assertThat(console("api/records?topic=orders")).contains("avro", "proto");
+        // One answer of the console has only what a search finds in two seconds.
+        Eventually.holds(Operator.WAIT, "the console decodes the records", () -> {
+            String records = console("api/records?topic=orders");
+            return records.contains("avro") && records.contains("proto");
+        });
     }
 
     private String console(String path) throws Exception {

@@ -34,6 +34,7 @@ import static io.lograft.metadata.setting.SettingSection.TRANSACTIONS;
 import static io.lograft.metadata.setting.SettingType.BOOLEAN;
 import static io.lograft.metadata.setting.SettingType.LONG;
 
+import io.lograft.record.RecordBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,7 +65,7 @@ public final class SettingTable {
     public static final String LOG_APPEND_TIME = "LogAppendTime";
 
     /** No batch is larger: with its envelope it must fit a message of 16 MiB to every replica and reader. */
-    public static final int BATCH_BYTES_LIMIT = (16 << 20) - (4 << 10);
+    public static final int BATCH_BYTES_LIMIT = RecordBatch.SIZE_BYTES_LIMIT;
 
     /** The value of {@link #ROLES} for a node without replicas. */
     public static final String CONTROLLER_ONLY = "controller";

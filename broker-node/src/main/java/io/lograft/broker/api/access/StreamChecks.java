@@ -5,7 +5,6 @@ import static io.lograft.access.Operation.READ;
 import static io.lograft.access.Operation.WRITE;
 
 import com.google.protobuf.ByteString;
-import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Refusal;
 import io.lograft.broker.api.Failures;
@@ -21,7 +20,6 @@ import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishBatchResponse;
-import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
 import io.lograft.proto.v1.SubscribeRequest;
@@ -104,11 +102,8 @@ final class StreamChecks {
         }
     }
 
+    /** The service judges each record's topic. Ending the stream here would drop the answers to earlier requests. */
     static void publishBatch(Judging<PublishBatchResponse> call, PublishBatchRequest request) {
-        request.getRecordsList().stream()
-                .map(PublishOneRequest::getTopic)
-                .distinct()
-                .forEach(topic -> call.demand(Operation.WRITE, Resource.topic(topic)));
         if (!request.getProducerName().isEmpty()) {
             call.writesAs(request.getProducerName());
         }
