@@ -24,6 +24,7 @@ final class ClusterLoss {
     private final CombinedRun run;
     private final SimWorld world;
     private final CombinedCluster lost;
+    private final long savedIndex;
     private final List<TopicImage> savedTopics;
     private final boolean takesOver;
     private CombinedCluster fresh;
@@ -44,7 +45,8 @@ final class ClusterLoss {
         this.run = lost.run();
         this.world = run.world();
         this.lost = lost;
-        this.savedTopics = lost.topicsUnchangedSince(savedIndex(lost).orElseThrow());
+        this.savedIndex = savedIndex(lost).orElseThrow();
+        this.savedTopics = lost.topicsUnchangedSince(savedIndex);
         this.takesOver = world.chance(0.5);
         world.trace(() -> "CLUSTER " + lost.number() + " IS LOST");
         run.tally().count(lost.number() == 1 ? Tally.Event.CLUSTER_LOST : Tally.Event.RESTORED_CLUSTER_LOST);
@@ -132,12 +134,13 @@ final class ClusterLoss {
                 : Optional.of(Invariant.RESTORE_ENDS.broken("cluster " + lost.number() + " is not restored"));
     }
 
-    /** The ledger has checked the end of each partition that has come back. */
+    /** The ledger has checked the end of each partition that has come back. A later backup may still reach the bucket. */
     void verify() {
         for (TopicImage topic : savedTopics) {
             Optional<TopicImage> back = fresh.image().topic(topic.id());
             if (!back.map(TopicImage::name).equals(Optional.of(topic.name()))
-                    || !back.get().configs().equals(topic.configs())) {
+                    || !lost.settingsSince(topic.id(), savedIndex)
+                            .contains(back.get().configs())) {
                 throw Invariant.UPLOADS_RESTORED.broken(topic.toRecord() + " has come back as " + back);
             }
         }

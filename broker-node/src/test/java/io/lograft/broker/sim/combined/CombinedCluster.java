@@ -7,6 +7,7 @@ import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.SimTenant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -15,11 +16,14 @@ import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /** The life of one cluster in a run, as its clients and operators see it. */
 final class CombinedCluster implements SimTenant {
@@ -29,6 +33,9 @@ final class CombinedCluster implements SimTenant {
     private final Map<Integer, CombinedBroker> brokers = new HashMap<>();
     /** The metadata's index at which each topic was last created or restored. */
     private final Map<TopicId, Long> createdAt = new HashMap<>();
+
+    /** The settings that each topic has had, by the metadata's index at which it got them. */
+    private final Map<TopicId, NavigableMap<Long, Map<String, String>>> settings = new HashMap<>();
 
     private final SimCluster sim;
 
@@ -59,6 +66,11 @@ final class CombinedCluster implements SimTenant {
         now.topics().stream()
                 .filter(topic -> before.topic(topic.id()).isEmpty())
                 .forEach(topic -> createdAt.put(topic.id(), now.index()));
+        now.topics().stream()
+                .filter(topic ->
+                        !before.topic(topic.id()).map(TopicImage::configs).equals(Optional.of(topic.configs())))
+                .forEach(topic -> settings.computeIfAbsent(topic.id(), absent -> new TreeMap<>())
+                        .put(now.index(), topic.configs()));
         run.ledger().metadataChanged(before, now);
     }
 
@@ -72,6 +84,29 @@ final class CombinedCluster implements SimTenant {
         return image().topics().stream()
                 .filter(topic -> !topic.internal() && createdAt.get(topic.id()) <= index)
                 .toList();
+    }
+
+    /** The settings that a topic had at this index, and all later ones. */
+    Collection<Map<String, String>> settingsSince(TopicId topic, long index) {
+        return settings.get(topic).tailMap(settings.get(topic).floorKey(index)).values();
+    }
+
+    /**
+     * Ends the faults that last. A topic that is restored while brokers are down may get its only replica on a broker whose
+     * disk is lost already. Only an operator's unclean election gives it a leader.
+     */
+    void mend() {
+        sim.mend();
+        List<PartitionId> stranded = sim.partitions().stream()
+                .filter(id -> image().partition(id)
+                        .filter(partition -> !partition.hasLeader()
+                                && partition.replicas().size() == 1
+                                && !partition.lostMembers().isEmpty())
+                        .isPresent())
+                .toList();
+        if (!stranded.isEmpty()) {
+            administer(new MetadataCommand.ElectLeaders(stranded, ElectionKind.UNCLEAN));
+        }
     }
 
     // ---- for clients

@@ -135,7 +135,7 @@ final class CombinedRun {
             if (world.nowMs() >= limitMs) {
                 throw open.get();
             }
-            cluster.sim().mend();
+            cluster.mend();
             world.runUntil(world.nowMs() + 250);
         }
     }
