@@ -55,12 +55,29 @@ public record CoordinatedOffsets(
         List<SavedOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
         for (QueueStateShard.Start start : shard.entries()) {
-            offsets.add(SavedOffset.ofQueue(start.queue(), start.partition(), start.offset(), start.letterEpoch()));
+            offsets.add(
+                    SavedOffset.ofQueue(start.queue(), start.partition(), offsetOf(start, now), start.letterEpoch()));
             SettingTable.SHARE_DEAD_LETTER_TOPIC
                     .ofGroup(now.settings(SettingsOwner.group(start.queue())))
                     .flatMap(now::topic)
                     .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));
         }
         return new Backups.ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs);
+    }
+
+    /**
+     * A queue's state is lowered only when the leader of a restored partition has loaded it. Until then it may stand for
+     * records that are given up, and whose offsets new records take.
+     */
+    private static long offsetOf(QueueStateShard.Start start, ClusterImage now) {
+        TopicId id = start.partition().topic();
+        boolean mayBeCut = now.topic(id)
+                .map(topic -> topic.restoredEpoch() > start.lastEpoch())
+                .orElseGet(() -> now.remote().isRestorable(id));
+        return mayBeCut && start.letterEpoch().isEmpty()
+                ? Math.min(
+                        start.offset(),
+                        now.remote().log(start.partition()).extent().endOfEpoch(start.lastEpoch()))
+                : start.offset();
     }
 }

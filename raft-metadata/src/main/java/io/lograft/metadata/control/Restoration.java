@@ -10,6 +10,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Makes old metadata fit to go on with. The cluster may have changed in any way since, so no number that it may have
@@ -28,6 +29,9 @@ public final class Restoration {
 
     /** In 2023, before any restore. A cluster that was never restored does not reach such an index. */
     private static final long EARLIEST_SECONDS = 100_000_000;
+
+    /** Room for the epochs and producer ids that were used after a backup, if the clock does not provide it. */
+    private static final long LEAD_SECONDS = 600;
 
     private Restoration() {}
 
@@ -50,6 +54,19 @@ public final class Restoration {
         }
         old.remote().deletedTopics().values().forEach(deleted -> records.add(deleted.undated(seconds)));
         return old.apply(index, records);
+    }
+
+    /**
+     * The time from which a restore of this backup derives its numbers. That is the clock's, unless the backup's time or
+     * numbers show that the clock is not safely ahead, as after an earlier restore by a clock that was fast.
+     */
+    public static long numberingMs(ClusterImage old, long savedMs, long wallMs) {
+        long reached = LongStream.concat(
+                        old.topics().stream().mapToLong(RestoreRules::nextEpoch),
+                        old.remote().deletedTopics().values().stream()
+                                .mapToLong(MetadataRecord.DeletedTopicRecord::nextEpoch))
+                .reduce(old.nextProducerId() / NUMBERS_PER_SECOND, Math::max);
+        return Math.max(wallMs, savedMs) + 1_000 * Math.max(0, reached + LEAD_SECONDS - epochAt(savedMs));
     }
 
     /** An epoch that no partition has reached by this time. */

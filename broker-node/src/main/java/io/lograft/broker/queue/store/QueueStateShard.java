@@ -62,10 +62,11 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
      *
      * @param letterEpoch if present, the partition has the queue's dead letters instead, and those before this place are
      *     redriven
+     * @param lastEpoch the queue has seen no record of a later leader epoch
      */
-    public record Start(String queue, PartitionId partition, long offset, OptionalInt letterEpoch) {
-        public Start(String queue, PartitionId partition, long offset) {
-            this(queue, partition, offset, OptionalInt.empty());
+    public record Start(String queue, PartitionId partition, long offset, OptionalInt letterEpoch, int lastEpoch) {
+        public Start(String queue, PartitionId partition, long offset, int lastEpoch) {
+            this(queue, partition, offset, OptionalInt.empty(), lastEpoch);
         }
     }
 
@@ -113,7 +114,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         stored.heads().forEach((key, head) -> {
             if (!head.getState().isEmpty()) {
                 TopicId topic = TopicId.fromBytes(key.getTopicId().toByteArray());
-                starts.add(new Start(key.getQueue(), new PartitionId(topic, key.getPartition()), startOf(key, head)));
+                starts.add(startOf(key, new PartitionId(topic, key.getPartition()), head));
             }
         });
         stored.positions()
@@ -121,7 +122,8 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                         key.getQueue(),
                         LetterPositions.partition(position),
                         position.getOffset(),
-                        OptionalInt.of(position.getLeaderEpoch()))));
+                        OptionalInt.of(position.getLeaderEpoch()),
+                        position.getLeaderEpoch())));
         starts.addAll(inRecreatedTopics(topicByName));
         return starts;
     }
@@ -141,27 +143,32 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                                 && stored.head(first)
                                         .filter(head -> !head.getState().isEmpty())
                                         .isEmpty()) {
-                            starts.add(new Start(queue, new PartitionId(present, 0), 0));
+                            starts.add(new Start(queue, new PartitionId(present, 0), 0, -1));
                         }
                     }));
         }
         return starts;
     }
 
-    private long startOf(QueueLogKey key, QueueHeadValue head) {
+    private Start startOf(QueueLogKey key, PartitionId partition, QueueHeadValue head) {
         Map.Entry<Long, ByteString> first =
                 stored.pages(StoredQueues.pagesKey(key, head)).firstEntry();
         try {
-            long next = QueueHead.decode(head.getState().asReadOnlyByteBuffer()).next();
-            return first == null
-                    ? next
+            QueueHead state = QueueHead.decode(head.getState().asReadOnlyByteBuffer());
+            long offset = first == null
+                    ? state.next()
                     : Math.min(
-                            next,
+                            state.next(),
                             StoredPage.decode(first.getKey(), first.getValue().asReadOnlyByteBuffer())
                                     .firstOffset());
+            return new Start(
+                    key.getQueue(),
+                    partition,
+                    offset,
+                    state.lastEpoch() < 0 ? head.getLeaderEpoch() : state.lastEpoch());
         } catch (IllegalArgumentException | BufferUnderflowException malformed) {
             // The partition's leader reports this state. No record is known to be finished.
-            return 0;
+            return new Start(key.getQueue(), partition, 0, -1);
         }
     }
 

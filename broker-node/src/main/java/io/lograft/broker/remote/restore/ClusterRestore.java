@@ -172,7 +172,7 @@ public final class ClusterRestore {
         });
     }
 
-    /** A clock that is behind the source's must not lead to epochs and producer ids that were used. */
+    /** A clock that is behind the source's must not make objects look older than they are. */
     private LogFinder finderIn(ClusterBackup backup) {
         return new LogFinder(
                 context.bucket(),
@@ -198,13 +198,15 @@ public final class ClusterRestore {
             RestoreClusterRequest request, ClusterBackup backup, Access access) {
         LogFinder finder = finderIn(backup);
         return finder.all().thenCompose(found -> {
-            RestorePlan plan = new RestorePlan(backup.image(), found, finder.wallMs());
+            long numberingMs = Restoration.numberingMs(
+                    backup.image(), backup.metadata().timeMs(), context.clock().wallMs());
+            RestorePlan plan = new RestorePlan(backup.image(), found, numberingMs);
             Optional<String> obstacle = finder.obstacleToTakeOver(found).filter(why -> request.getTakeOver());
             ClusterRestoreSteps steps = new ClusterRestoreSteps(
                     backup,
                     plan,
                     () -> finished(request.getTakeOver() && obstacle.isEmpty(), backup.image()),
-                    Restoration.nextProducerId(backup.image(), finder.wallMs()),
+                    Restoration.nextProducerId(backup.image(), numberingMs),
                     context.random());
             Run run = new Run(steps, new ManifestCopy(context, finder), access);
             CompletableFuture<Void> done = request.getExecute() ? Turns.repeat(run::takeStep) : completedFuture(null);

@@ -15,11 +15,7 @@ import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Amount;
-import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
-import io.lograft.record.BatchHeader;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -265,7 +261,8 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
         RemoteObject last = chain.getLast();
         List<RemoteObject> entries =
                 Stream.concat(before.entries().stream(), chain.stream()).toList();
-        return epochsUpTo(last, before.extent().epochs()).thenApply(epochs -> {
+        EpochFinder finder = new EpochFinder(bucket.downloads(), chain);
+        return finder.after(before.extent().epochs()).thenApply(epochs -> {
             RemoteExtent extent = new RemoteExtent(
                     before.extent().isBackup(),
                     Math.max(before.extent().startOffset(), entries.getFirst().baseOffset()),
@@ -290,28 +287,6 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
                     missing,
                     Optional.of(manifest));
         });
-    }
-
-    /** A replica compares its log with the epoch at the remote end. The last chunk is enough to tell that. */
-    private CompletableFuture<List<EpochStart>> epochsUpTo(RemoteObject last, List<EpochStart> known) {
-        Downloads downloads = bucket.downloads();
-        return Downloads.unlessLost(downloads
-                        .index(last)
-                        .thenCompose(
-                                index -> downloads.chunk(last, index.chunks().getLast())))
-                .thenApply(chunk -> {
-                    List<EpochStart> epochs = new ArrayList<>(known);
-                    ByteBuffer batches = chunk.orElseGet(() -> ByteBuffer.allocate(0));
-                    for (int position = 0; position < batches.limit(); ) {
-                        BatchHeader header = BatchHeader.read(batches, position);
-                        if (epochs.isEmpty() || epochs.getLast().epoch() < header.leaderEpoch()) {
-                            epochs.add(new EpochStart(
-                                    header.leaderEpoch(), Math.max(last.baseOffset(), header.baseOffset())));
-                        }
-                        position += header.sizeBytes();
-                    }
-                    return epochs.subList(Math.max(0, epochs.size() - RemoteExtent.EPOCHS_MAX), epochs.size());
-                });
     }
 
     private static RemoteKeys.Name nameOf(Listed object) {

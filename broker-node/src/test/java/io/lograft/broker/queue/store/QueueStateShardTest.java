@@ -140,7 +140,7 @@ final class QueueStateShardTest {
 
         assertThat(shard.starts(name -> Optional.of(former))).isEmpty();
         assertThat(shard.starts(name -> Optional.of(recreated)))
-                .containsExactly(new QueueStateShard.Start("jobs", new PartitionId(recreated, 0), 0));
+                .containsExactly(new QueueStateShard.Start("jobs", new PartitionId(recreated, 0), 0, -1));
     }
 
     @Test

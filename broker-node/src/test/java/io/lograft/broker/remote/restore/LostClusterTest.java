@@ -19,11 +19,13 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
@@ -306,6 +308,51 @@ final class LostClusterTest {
         assertThat(report.getNotesList()).singleElement().asString().contains("orders-0 has no manifest", "to 149");
         assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
         assertThat(second.readFrom(30)).isEqualTo(range(30, 160));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, RemoteExtent.EPOCHS_MAX + 3})
+    void aRebuiltManifestKnowsWhereEachLeaderEpochBegins(int electionCount) {
+        for (int i = 0; i < electionCount; i++) {
+            original.reelect();
+            upload(original, i % 2 == 0 ? 45 : 1);
+        }
+        List<EpochStart> epochs = original.pointer().extent().epochs();
+        second.store.objects.clear();
+        second.store.objects.putAll(original.store.objects);
+        lose(key -> key.endsWith(".manifest") || key.endsWith(".page"));
+
+        run(from(URL));
+
+        assertThat(second.pointer().extent().epochs()).hasSameSizeAs(epochs).endsWith(epochs.getLast());
+        for (EpochStart epoch : epochs) {
+            assertThat(second.pointer().extent().endOfEpoch(epoch.epoch()))
+                    .isEqualTo(original.pointer().extent().endOfEpoch(epoch.epoch()));
+        }
+    }
+
+    @Test
+    void aRestoreStaysAheadOfAnEarlierOneWhoseClockWasFast() {
+        second.clockAheadMs = 3_600_000;
+        run(from(URL));
+        second.clockAheadMs = 0;
+        RestoreRig.backUp(second, List.of());
+        second.pass(3_000);
+        for (int i = 0; i < 5; i++) {
+            second.reelect();
+            second.submit(allocation());
+        }
+        ClusterImage lost = second.image();
+        second.dropDisk();
+        second.continueWith(List.of(
+                new MetadataRecord.ClusterRecord("third", MetadataVersion.LATEST),
+                lost.broker(RestoreRig.SELF).orElseThrow().toRecord()));
+
+        run(from(URL + "/second"));
+
+        assertThat(second.image().topic(ORDERS.topic()).orElseThrow().restoredEpoch())
+                .isGreaterThan(lost.partition(ORDERS).orElseThrow().leaderEpoch());
+        assertThat(second.image().nextProducerId()).isGreaterThanOrEqualTo(lost.nextProducerId());
     }
 
     @Test

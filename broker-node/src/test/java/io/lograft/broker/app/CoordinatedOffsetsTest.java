@@ -1,0 +1,66 @@
+package io.lograft.broker.app;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.RestoreStep;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A queue has finished 12 records, of which 8 are uploaded. */
+final class CoordinatedOffsetsTest {
+    private final TieredBroker broker =
+            new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");
+    private int firstEpoch;
+
+    @BeforeEach
+    void write() {
+        broker.write(8);
+        broker.pass(4_000);
+        broker.write(4);
+        firstEpoch = leaderEpoch();
+    }
+
+    private int leaderEpoch() {
+        return broker.image().partition(ORDERS).orElseThrow().leaderEpoch();
+    }
+
+    private long saved(int lastEpoch) {
+        var shard = new Snapshot<>(0, 0, List.of(new QueueStateShard.Start("jobs", ORDERS, 12, lastEpoch)));
+        return new CoordinatedOffsets(
+                        () -> completedFuture(List.of()), () -> completedFuture(List.of(shard)), broker::image)
+                .get()
+                .join()
+                .getFirst()
+                .offsets()
+                .getFirst()
+                .offset();
+    }
+
+    @Test
+    void anOffsetBeyondTheUploadsIsSavedAsItIs() {
+        assertThat(saved(firstEpoch)).isEqualTo(12);
+    }
+
+    @Test
+    void theOffsetInADeletedTopicIsSavedAsItsRestoreWillLeaveIt() {
+        broker.deleteTopic();
+
+        assertThat(saved(firstEpoch)).isEqualTo(8);
+    }
+
+    @Test
+    void anOffsetFromBeforeARestoreSkipsNoNewRecord() {
+        broker.deleteTopic();
+        broker.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0, "")));
+
+        assertThat(saved(firstEpoch)).isEqualTo(8);
+        assertThat(saved(leaderEpoch())).isEqualTo(12);
+    }
+}
