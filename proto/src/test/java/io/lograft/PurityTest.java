@@ -3,10 +3,14 @@ package io.lograft;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 
 /** What the packages of this module may use; a new import has to be allowed here first. */
 @AnalyzeClasses(
@@ -19,19 +23,21 @@ class PurityTest {
             .that()
             .resideInAPackage("io.lograft.model..")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.lograft.model..",
-                    "java.lang",
-                    "java.lang.runtime",
-                    "java.lang.invoke",
-                    "java.math",
-                    "java.nio",
-                    "java.nio.charset",
-                    "java.util",
-                    "java.util.function",
-                    "java.util.regex",
-                    "java.util.stream")
+            .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
+                            "io.lograft.model..",
+                            "java.lang",
+                            "java.lang.runtime",
+                            "java.lang.invoke",
+                            "java.math",
+                            "java.nio",
+                            "java.nio.charset",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.regex",
+                            "java.util.stream")
+                    // Java parses properties only from a reader, which here is one over a string.
+                    .or(JavaClass.Predicates.belongToAnyOf(
+                            StringReader.class, IOException.class, UncheckedIOException.class)))
             .because("the words of the domain are pure values, and so is how people write them");
 
     @ArchTest

@@ -74,6 +74,11 @@ final class RestoreCommands {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 out.print(table(List.of(topic)));
                 report.notes().forEach(note -> out.println("note: " + note));
+                if (!topic.name().equals(name)) {
+                    out.println(
+                            "note: groups and queues find the old records only under the new name; for a queue, run:"
+                                    + " lograft queue alter QUEUE --add-topic " + topic.name());
+                }
                 out.println("note: " + REUSED_OFFSETS);
                 RiskWords.lines(report.groupsAtRisk()).forEach(out::println);
             });

@@ -14,6 +14,7 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,10 @@ final class OffsetPlan {
     private final Map<TopicId, TopicRecord> topics = new HashMap<>();
     private final SortedMap<String, List<SavedOffset>> groups = new TreeMap<>();
     private final SortedMap<String, List<SavedOffset>> queues = new TreeMap<>();
+
+    /** They only hold how far a queue's dead letters are redriven. Rewinding one would repeat finished work. */
+    private final Set<String> redriveGroups = new HashSet<>();
+
     private final List<GroupAtRisk> atRisk = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -46,6 +51,7 @@ final class OffsetPlan {
         this.saved = backup.image();
         this.extents = extents;
         planned.forEach(topic -> topics.put(topic.id(), topic.shape().topic()));
+        backup.queues().offsets().forEach(offset -> redriveGroups.add(offset.group() + ".redrive"));
         Map<String, SavedStage> groupStages = byName(backup.groups().stages());
         restorable(backup.groups())
                 .forEach((group, offsets) -> groups.put(group, ofGroup(group, offsets, groupStages.get(group))));
@@ -85,6 +91,9 @@ final class OffsetPlan {
     private List<SavedOffset> ofGroup(String group, List<SavedOffset> offsets, SavedStage stage) {
         if (stage != null) {
             return agreed(GroupAtRisk.newBuilder().setName(group), offsets, stage);
+        }
+        if (redriveGroups.contains(group)) {
+            return offsets;
         }
         long inputCount = offsets.stream()
                 .map(offset -> offset.partition().topic())

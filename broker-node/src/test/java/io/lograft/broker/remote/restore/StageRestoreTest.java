@@ -7,6 +7,7 @@ import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
@@ -160,6 +161,18 @@ final class StageRestoreTest {
 
         assertThat(restoredOffset(2)).isEqualTo(4);
         assertThat(plan(2).atRisk()).extracting(GroupAtRisk::getName).containsExactly("stage");
+    }
+
+    @Test
+    void theGroupWithAQueuesRedrivePositionIsNotNamed() {
+        kind = BackupKeys.QUEUES;
+        work(2);
+        broker.store.objects.put(
+                new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
+                new OffsetsBackup(List.of(new SavedOffset("stage.redrive", ORDERS, 2, "")), Optional.empty()).encode());
+
+        assertThat(plan(2).groups()).containsKey("stage.redrive");
+        assertThat(plan(2).atRisk()).isEmpty();
     }
 
     @Test
