@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 final class ObjectStoresTest {
     @Test
     void aDirectoryNeedsNoClassOfTheAwsSdk() throws Exception {
-        URL[] own = Stream.of(ObjectStores.class, SettingTable.class, BrokerId.class)
+        URL[] own = Stream.of(ObjectStores.class, SettingTable.class, BrokerId.class, LoggerFactory.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader withoutLibraries = new URLClassLoader(own, ClassLoader.getPlatformClassLoader())) {
