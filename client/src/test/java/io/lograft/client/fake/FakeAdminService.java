@@ -37,7 +37,9 @@ import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
 import io.lograft.proto.v1.VoterState;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What changes a {@link FakeCluster}: topics, leaders, brokers and voters. */
 final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
@@ -207,6 +209,15 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void alterTopic(AlterTopicRequest request, StreamObserver<AlterTopicResponse> out) {
+        synchronized (cluster) {
+            FakeCluster.FakeTopic topic = cluster.topics.get(request.getTopic());
+            if (topic != null && !request.getValidateOnly()) {
+                Map<String, String> configs = new HashMap<>(topic.configs);
+                configs.putAll(request.getSetMap());
+                request.getRemoveList().forEach(configs::remove);
+                topic.configs = configs;
+            }
+        }
         out.onNext(AlterTopicResponse.newBuilder()
                 .setResult(result(request.getTopic()))
                 .build());
