@@ -65,11 +65,15 @@ record QueueAdministration(
         });
     }
 
-    /** Another user may have chosen it before the queue had topics, and so without the right to read them. */
+    /**
+     * Another user may have chosen it before the queue had topics, and so without the right to read them. A restore names
+     * no topics, and keeps the saved choice.
+     */
     private void refuseInherited(String queue, CreateQueueRequest request) {
         String key = SettingTable.SHARE_DEAD_LETTER_TOPIC.key();
         String inherited = ownSettings(queue).getOrDefault(key, "");
-        if (!inherited.isEmpty()
+        if (request.getTopicsCount() > 0
+                && !inherited.isEmpty()
                 && !request.containsSettings(key)
                 && !inherited.equals(request.getDefaultSettingsOrDefault(key, ""))) {
             throw GrpcErrors.exception(
