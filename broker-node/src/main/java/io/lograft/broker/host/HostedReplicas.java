@@ -281,8 +281,12 @@ public final class HostedReplicas implements ReplicaKeeper {
     private void deleteFailed(TopicPartition name, Place place, IOException failed) {
         if (DiskFault.of(failed) == DiskFault.FILE) {
             on(name, new LifeEvent.DeleteFailed(place.directory(), DiskFault.inWords(failed)));
-        } else {
-            hosts.fail(place.directory(), name.toString(), failed);
+            return;
+        }
+        hosts.fail(place.directory(), name.toString(), failed);
+        if (hosts.usable().stream().noneMatch(host -> host.id().equals(place.directory()))) {
+            // As with a directory that could not be opened, its files keep no replica from beginning elsewhere.
+            on(name, new LifeEvent.Deleted(place.directory()));
         }
     }
 

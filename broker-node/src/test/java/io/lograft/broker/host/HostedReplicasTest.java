@@ -210,25 +210,7 @@ final class HostedReplicasTest {
 
     @Test
     void noOtherDirectoryIsAskedForWhileAnEarlierRequestMayStillBeCarriedOut() {
-        broker.carryOut(new MetadataCommand.FormCluster("cluster", 1));
-        broker.carryOut(new MetadataCommand.RegisterBroker(
-                HostFixture.SELF,
-                new UUID(1, 1),
-                "cluster",
-                new BrokerAddress("host", 1, ""),
-                List.of(broker.first.id, broker.second.id),
-                true));
-        broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
-        broker.carryOut(new MetadataCommand.CreateTopic(
-                OTHER.id().topic(),
-                "other",
-                1,
-                1,
-                new TreeMap<>(),
-                new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
-                0,
-                false,
-                false));
+        createInMetadata(OTHER);
         broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
         broker.pass(0);
         broker.remove(OTHER);
@@ -243,6 +225,32 @@ final class HostedReplicasTest {
         broker.replicas.configure(OTHER, DirectoryId.UNASSIGNED);
         broker.pass(0);
         assertThat(broker.submitted.getLast()).isNotEqualTo(broker.submitted.getFirst());
+    }
+
+    /** Otherwise a broker that is killed in between would take the old log for that of the restored topic. */
+    @Test
+    void aRestoredReplicaAsksForADirectoryOnlyOnceItsOldLogIsGone() {
+        createInMetadata(OLD);
+        broker.first.isDenied = "orders-0"::equals;
+        broker.remove(OLD);
+        broker.replicas.configure(OLD, DirectoryId.UNASSIGNED);
+        broker.pass(0);
+        assertThat(broker.submitted).isEmpty();
+
+        allowAll();
+        assertThat(files.exists("orders-0")).isFalse();
+        assertThat(broker.submitted).isNotEmpty();
+    }
+
+    @Test
+    void anOldLogInAFailedDirectoryDoesNotHoldBackARestoredReplica() {
+        createInMetadata(OLD);
+        broker.hosts.fail(broker.first.id, "a flush", new IOException("input/output error"));
+        broker.pass(0);
+        broker.remove(OLD);
+        broker.replicas.configure(OLD, DirectoryId.UNASSIGNED);
+        broker.pass(0);
+        assertThat(broker.submitted.toString()).contains(broker.second.id.toString());
     }
 
     // ---- deletion
@@ -390,6 +398,28 @@ final class HostedReplicasTest {
         assertThat(openings).hasSize(2);
         openings.forEach(Runnable::run);
         assertThat(found.resultNow().logs()).hasSize(2);
+    }
+
+    private void createInMetadata(ReplicaSpec spec) {
+        broker.carryOut(new MetadataCommand.FormCluster("cluster", 1));
+        broker.carryOut(new MetadataCommand.RegisterBroker(
+                HostFixture.SELF,
+                new UUID(1, 1),
+                "cluster",
+                new BrokerAddress("host", 1, ""),
+                List.of(broker.first.id, broker.second.id),
+                true));
+        broker.carryOut(new MetadataCommand.UnfenceBroker(new BrokerRef(HostFixture.SELF, 2), List.of()));
+        broker.carryOut(new MetadataCommand.CreateTopic(
+                spec.id().topic(),
+                spec.name().topic(),
+                1,
+                1,
+                new TreeMap<>(),
+                new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                0,
+                false,
+                false));
     }
 
     private void damage(boolean canBeSpared) {

@@ -22,6 +22,11 @@ public record IdleFiles(Optional<PartitionId> id, Condition condition) {
         UNDELETED
     }
 
+    /** True from the decision to delete the files until they are gone. */
+    boolean isLeaving() {
+        return condition == Condition.DELETING || condition == Condition.UNDELETED;
+    }
+
     /** Damage that a start would miss after a clean stop. A missing topic id is found by every start. */
     boolean needRecovery() {
         return condition != Condition.RECOVERED && (condition != Condition.DAMAGED || id.isPresent());

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * <pre>
  * state             when                                    then
- * IDLE              wanted, directory unassigned            CHOOSING
+ * IDLE              wanted, unassigned, its old log gone    CHOOSING
  *                   wanted, no old files in the way         OPENING
  * CHOOSING          the metadata name a directory           IDLE
  * OPENING           the log is open                         RUNNING
@@ -160,9 +160,7 @@ public final class ReplicaLife {
             return;
         }
         if (!wanted.directory().isAssigned()) {
-            state = State.CHOOSING;
-            place = wanted.place();
-            effects.add(new LifeEffect.Choose(place.id()));
+            chooseOnceNothingIsLeft(effects);
             return;
         }
         switch (conditionIn(wanted.directory()).orElse(Condition.RECOVERED)) {
@@ -170,6 +168,21 @@ public final class ReplicaLife {
             case DAMAGED -> delete(wanted.place(), effects);
             case DELETING, UNDELETED -> {} // The name is still taken.
         }
+    }
+
+    /**
+     * A restored topic has the id of the deleted one. If the metadata named a directory while the old log is still in
+     * it, a broker that is killed then would open that log, with the records that the restore has cut off.
+     */
+    private void chooseOnceNothingIsLeft(List<LifeEffect> effects) {
+        Optional<PartitionId> id = Optional.of(wanted.spec().id());
+        if (idleFiles.values().stream()
+                .anyMatch(files -> files.isLeaving() && files.id().equals(id))) {
+            return;
+        }
+        state = State.CHOOSING;
+        place = wanted.place();
+        effects.add(new LifeEffect.Choose(place.id()));
     }
 
     private void chosen(Place chosen) {
