@@ -80,10 +80,10 @@ test:
 	bin/test
 
 sim:
-	$(MVN) test -pl broker-node -am -Dtest='*Simulation*' $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
+	$(MVN) test -pl broker-node/simulation -am -Dtest='*Simulation*' $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
 
 sim-combined:
-	$(MVN) test -pl broker-node -am -Dtest=CombinedSimulationTest $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
+	$(MVN) test -pl broker-node/simulation -am -Dtest=CombinedSimulationTest $(QUIET_IF_NONE) $(if $(SEED),-Dsim.seed=$(SEED)) $(if $(SEEDS),-Dsim.seeds=$(SEEDS))
 
 model:
 	docs/model/check.sh
@@ -116,7 +116,7 @@ formation:
 		-Dformation.busy=$(or $(BUSY),4)
 
 fuzz:
-	KEEP=$(KEEP) broker-node/fuzz/run $(or $(FUZZ),60) $(TARGETS)
+	KEEP=$(KEEP) broker-node/simulation/fuzz/run $(or $(FUZZ),60) $(TARGETS)
 
 bench:
 	bench/compare.sh
@@ -138,8 +138,8 @@ bench-restart:
 	bench/restart.sh
 
 damage:
-	$(MVN) test -pl broker-node -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.bits=8
-	$(MVN) test -pl broker-node -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.batches=400 -Ddamage.samples=20000
+	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.bits=8
+	$(MVN) test -pl broker-node/log -am -Dtest=io.lograft.broker.log.DamageTest $(QUIET_IF_NONE) -Ddamage.batches=400 -Ddamage.samples=20000
 
 bench-start:
 	bench/start.sh

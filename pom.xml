@@ -115,8 +115,26 @@
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-raft-metadata</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-log</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-replication</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-schemas</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-protocols</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-inspection</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-node</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.lograft</groupId><artifactId>lograft-it-tests</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>

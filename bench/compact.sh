@@ -18,6 +18,6 @@ rm -rf "$data"
 mkdir -p "$data"
 export JAVA_HOME=$jdk
 cd "$home"
-mvn -B -q test -pl broker-node -am -Dtest=CompactionBench -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -B -q test -pl broker-node/log -am -Dtest=CompactionBench -Dsurefire.failIfNoSpecifiedTests=false \
   -Dcompaction.bench="$data" -Dcompaction.runs="${RUNS:-3}" -Dcompaction.records="${RECORDS:-5000000}" \
   -Dcompaction.keys="${KEYS:-500000}" -Dcompaction.map="${MAP_BYTES:-33554432}"

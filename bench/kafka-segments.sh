@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Has a real Kafka broker write the golden partitions in broker-node/src/test/resources/golden/kafka, and replaces them.
+# Has a real Kafka broker write the golden partitions in broker-node/log/src/test/resources/golden/kafka, and replaces them.
 # Review the difference: files of old versions are kept on purpose, so that old logs stay readable.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 export HEAP=${HEAP:-512m}
-target=$home/broker-node/src/test/resources/golden/kafka
+target=$home/broker-node/log/src/test/resources/golden/kafka
 "$peer/setup.sh" >&2
 "$peer/cluster.sh" start 1 >&2
 trap '"$peer/cluster.sh" stop >&2' EXIT

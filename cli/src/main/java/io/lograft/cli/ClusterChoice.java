@@ -1,6 +1,6 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.profile.Profile;
 import io.lograft.cli.profile.Profiles;
 import io.lograft.client.Credentials;

@@ -1,6 +1,6 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.diagnostics.ClientCommand;
 import io.lograft.cli.diagnostics.DebugCommand;
 import io.lograft.cli.group.GroupCommand;

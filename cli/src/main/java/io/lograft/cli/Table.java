@@ -1,6 +1,6 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,7 +2,7 @@ package io.lograft.cli;
 
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueGroups;
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;

@@ -29,8 +29,10 @@ final class ClassNamesTest {
 
     private static List<Path> mainSources() throws IOException {
         List<Path> roots;
-        try (Stream<Path> modules = Files.list(Shell.ROOT)) {
-            roots = modules.map(module -> module.resolve("src/main/java"))
+        try (Stream<Path> top = Files.list(Shell.ROOT);
+                Stream<Path> broker = Files.list(Shell.ROOT.resolve("broker-node"))) {
+            roots = Stream.concat(top, broker)
+                    .map(module -> module.resolve("src/main/java"))
                     .filter(Files::isDirectory)
                     .toList();
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kafka")
 class KafkaTutorialTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final Path SHIPPED = Shell.ROOT.resolve("broker-node/src/test/resources/kafka-server");
+    private static final Path SHIPPED = Shell.ROOT.resolve("broker-node/app/src/test/resources/kafka-server");
 
     @TempDir
     Path directory;

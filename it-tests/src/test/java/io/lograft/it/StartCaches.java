@@ -22,7 +22,7 @@ final class StartCaches {
     private static final Path BROKER = DIST.resolve("broker-" + System.getProperty("java.version") + ".aot");
 
     private static final boolean IS_PACKAGED =
-            !ClusterProcesses.todaysClassPath().contains("broker-node/target/classes");
+            !ClusterProcesses.todaysClassPath().contains("broker-node/app/target/classes");
 
     static final boolean ARE_MADE = IS_PACKAGED && make();
 

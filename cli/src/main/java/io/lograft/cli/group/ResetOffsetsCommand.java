@@ -3,7 +3,7 @@ package io.lograft.cli.group;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionList;
 import io.lograft.broker.report.QueueGroups;
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ClusterVerb;

@@ -1,7 +1,7 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.Result;
 import java.util.Collection;
 import java.util.LinkedHashMap;

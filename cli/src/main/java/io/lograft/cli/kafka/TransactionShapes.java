@@ -1,6 +1,6 @@
 package io.lograft.cli.kafka;
 
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lograft.cli.mirror;
 
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.MirrorDescription;

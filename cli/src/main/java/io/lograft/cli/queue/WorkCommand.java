@@ -1,7 +1,7 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.report.TerminalText;
+import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;

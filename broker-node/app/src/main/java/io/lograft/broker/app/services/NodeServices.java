@@ -1,0 +1,204 @@
+package io.lograft.broker.app.services;
+
+import io.grpc.BindableService;
+import io.lograft.broker.api.admin.AdminServiceApi;
+import io.lograft.broker.api.deletion.RecordDeletions;
+import io.lograft.broker.api.fetch.FetchBacklog;
+import io.lograft.broker.api.fetch.FetchServiceApi;
+import io.lograft.broker.api.fetch.FetchSession;
+import io.lograft.broker.api.group.GroupServiceApi;
+import io.lograft.broker.api.leadership.AssignmentOperations;
+import io.lograft.broker.api.leadership.FencingHistory;
+import io.lograft.broker.api.leadership.LeadershipOperations;
+import io.lograft.broker.api.metadata.LogStates;
+import io.lograft.broker.api.metadata.MetadataServiceApi;
+import io.lograft.broker.api.metadata.MetadataWatches;
+import io.lograft.broker.api.offsets.OffsetQueries;
+import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.api.produce.ProduceBacklog;
+import io.lograft.broker.api.produce.ProduceServiceApi;
+import io.lograft.broker.api.queue.CommittedRedrives;
+import io.lograft.broker.api.queue.QueueFacts;
+import io.lograft.broker.api.queue.QueueRedrives;
+import io.lograft.broker.api.queue.QueueServiceApi;
+import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.api.remote.StoreSurvey;
+import io.lograft.broker.api.storage.LogDirectoryServiceApi;
+import io.lograft.broker.api.transaction.TransactionServiceApi;
+import io.lograft.broker.app.config.BrokerConfig;
+import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.app.process.Resources;
+import io.lograft.broker.cluster.BrokerSession;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.controller.ControllerNode;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.service.DeadLetterGuard;
+import io.lograft.broker.queue.service.DeadLetterTopics;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.service.DeletionGuard;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.RemoteStorageGuard;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.SpreadingSubmitter;
+import io.lograft.broker.service.TimedSubmitter;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.AwaitMetadataRequest;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes the gRPC services of a broker out of its parts. */
+public final class NodeServices {
+    /** The parts that serve. */
+    public record Parts(
+            BrokerConfig config,
+            SettingSources settings,
+            BrokerSession session,
+            ControllerNode controller,
+            PartitionRegistry registry,
+            ReplicationServer followers,
+            Clients clients,
+            DirectoryOperations directories) {
+        public ImageFacts facts() {
+            return clients.facts();
+        }
+
+        /** The way to the controller for clients' changes. */
+        public SpreadingSubmitter clientCommands() {
+            PeerCalls calls = new PeerCalls(peers()::channelTo);
+            return new SpreadingSubmitter(
+                    session::submit,
+                    session.requestTimeoutMs(),
+                    config.brokerId(),
+                    session::image,
+                    (broker, index, timeoutMs) -> calls.ask(
+                            broker,
+                            ControllerServiceGrpc.getAwaitMetadataMethod(),
+                            AwaitMetadataRequest.newBuilder().setIndex(index).build(),
+                            timeoutMs));
+        }
+
+        /** The same for changes of topics. */
+        public CommandSubmitter topicCommands() {
+            CommandSubmitter deleting = new DeletionGuard(
+                    clientCommands(),
+                    session::image,
+                    config.brokerId(),
+                    config.operations().deletesTopics());
+            return new RemoteStorageGuard(deleting, this::brokersWithoutStore);
+        }
+
+        /** The same for the batch of a request that names its timeout. */
+        public TimedSubmitter timedTopicCommands() {
+            return (command, timeoutMs) -> new RemoteStorageGuard(
+                            checked -> clientCommands().submit(checked, timeoutMs), this::brokersWithoutStore)
+                    .submit(command);
+        }
+
+        public TopicChanges topicChanges() {
+            return new TopicChanges(
+                    topicCommands(),
+                    config.topics(),
+                    session::image,
+                    config.remote().newTopicSettings());
+        }
+
+        public DeadLetterTopics deadLetterTopics() {
+            return new DeadLetterTopics(session::image, settings, topicChanges());
+        }
+
+        private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
+            return new StoreSurvey(
+                            config.brokerId(), config.remote().url().isPresent(), new PeerCalls(peers()::channelTo))
+                    .brokersWithoutStore(session.image());
+        }
+
+        public PeerChannels peers() {
+            return clients.peers();
+        }
+
+        public GroupCoordinators coordinators() {
+            return clients.coordinating().groups();
+        }
+    }
+
+    /** The parts that serve clients besides the partitions themselves. */
+    public record Clients(ImageFacts facts, PeerChannels peers, TransactionCoordinators.Local coordinating) {}
+
+    /** The threads that serve. */
+    public record Threads(EventLoop metadata, EventLoopGroup fetch, EventLoopGroup codec, EventLoopGroup queue) {}
+
+    private NodeServices() {}
+
+    /** All services but health and reflection. */
+    public static List<BindableService> of(
+            Parts parts, SharedServices shared, Threads threads, BrokerMetrics metrics, List<BindableService> others) {
+        BrokerSession session = parts.session();
+        NodeState state = shared.state();
+        OffsetQueries offsets = new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets());
+        MetadataWatches watches = new MetadataWatches(state, threads.metadata());
+        session.addListener(watches::followRights);
+        session.addListener((before, now, records) -> watches.changed());
+        FencingHistory fencing = new FencingHistory();
+        session.addListener((before, now, records) ->
+                fencing.changed(before, now, threads.metadata().clock().wallMs()));
+        long heapBytesMax = Resources.ofThisProcess().heapBytesMax();
+        List<BindableService> services = new ArrayList<>(parts.controller().services());
+        services.addAll(List.of(
+                parts.followers(),
+                shared.transactionCoordinators().peerService(),
+                shared.queues().peerService(),
+                new ProduceServiceApi(
+                        new ProduceServiceApi.Environment(
+                                shared.intakes(),
+                                parts.facts(),
+                                shared.limits(),
+                                new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax)),
+                        shared.producerIds()),
+                new FetchServiceApi(
+                        new FetchSession.Environment(
+                                shared.reader(),
+                                parts.facts(),
+                                metrics,
+                                ReadBuffers.onHeap(),
+                                new FetchBacklog(heapBytesMax)),
+                        threads.fetch()),
+                new MetadataServiceApi(
+                        state, watches, offsets, new LogStates(state.self(), offsets, parts.peers()::channelTo)),
+                new AdminServiceApi(
+                        state,
+                        parts.topicCommands(),
+                        parts.topicChanges(),
+                        new QuorumAdmin(
+                                shared.quorum(),
+                                new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),
+                                session::changeVoters),
+                        new LeadershipOperations(state, parts.clientCommands(), shared.changes(), fencing),
+                        new AssignmentOperations(shared.changes()),
+                        new RecordDeletions(state, shared.deletions(), parts.peers()::channelTo)),
+                new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
+                new TransactionServiceApi(shared.transactions(), shared.replicas(), state, parts.facts()),
+                new QueueServiceApi(
+                        shared.shareGroups(),
+                        new QueueFacts(state, parts.settings()),
+                        parts.clientCommands(),
+                        new DeadLetterGuard(parts.deadLetterTopics(), shared.queues()),
+                        new QueueRedrives(
+                                shared.queues(),
+                                () -> session.barrier().thenAccept(index -> {}),
+                                new CommittedRedrives(shared.groups(), parts.peers()::channelTo)),
+                        threads.fetch()),
+                new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
+        services.addAll(others);
+        return List.copyOf(services);
+    }
+}

@@ -1,0 +1,490 @@
+package io.lograft.broker.app.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.INTEGER;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.ratis.QuorumTimings;
+import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ConfigLoaderTest {
+    private static final Path SHIPPED_FILE = Path.of("../../config/broker.properties");
+
+    @TempDir
+    Path directory;
+
+    /** What others are told, and what the quorum is formed of, is read again by brokers and people. */
+    @Test
+    void aValueThatDoesNotHoldGetsANote() throws Exception {
+        ConfigReading reading = read(file("""
+                kafka.produce.gather.ms=5
+                group.consumer.session.timeout.ms=600
+                group.share.heartbeat.interval.ms=20000
+                """));
+        assertThat(reading.settings().get("group.consumer.session.timeout.ms").text())
+                .isEqualTo("1000");
+        assertThat(reading.notes())
+                .satisfiesExactly(
+                        note -> assertThat(note).contains("kafka.produce.gather.ms", "has no effect"),
+                        note -> assertThat(note)
+                                .contains("group.consumer.session.timeout.ms=600", "is changed to 1000"),
+                        note -> assertThat(note).contains("group.share.heartbeat.interval.ms=20000", "every 15000 ms"));
+    }
+
+    @Test
+    void aBrokerAtAnIpv6AddressIsAVoterThere() throws ConfigException {
+        BrokerConfig config = load("listeners=grpc://[::1]:7500,raft://[::1]:7501,http://[::1]:7502");
+        assertThat(config.metadata().voters()).containsExactly(VoterAddress.parse("1@[::1]:7501/7500"));
+        assertThat(VoterAddress.parse(config.quorum().self().toString()))
+                .isEqualTo(config.quorum().self());
+        assertThat(config.network().advertised()).hasToString("[::1]:7500");
+        assertThat(new BrokerAddress("::1", 7500, "")).hasToString("[::1]:7500");
+    }
+
+    @Test
+    void withNothingGivenItIsASingleNodeClusterOnThisMachine() throws Exception {
+        BrokerConfig config = load();
+        assertThat(config.brokerId()).isEqualTo(new BrokerId(1));
+        assertThat(config.isVoter()).isTrue();
+        assertThat(config.metadata().voters())
+                .containsExactly(new VoterAddress(new BrokerId(1), "localhost", 7401, 7400));
+        assertThat(config.network().advertised()).isEqualTo(new HostPort("localhost", 7400));
+        assertThat(config.storage().directories()).containsExactly(Path.of("./data/log"));
+        assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(604_800_000L);
+        assertThat(config.topics()).isEqualTo(new TopicDefaults(1, 3, 2, FlushMode.COMMIT));
+    }
+
+    @Test
+    void environmentWinsOverFileAndSetOverEnvironment() throws Exception {
+        Path file = file("broker.id=1\nnum.partitions=2\nmin.insync.replicas=3\n");
+        BrokerConfig config = ConfigLoader.load(
+                Optional.of(file),
+                Map.of("LOGRAFT_NUM_PARTITIONS", "4", "LOGRAFT_MIN_INSYNC_REPLICAS", "4", "PATH", "/bin"),
+                List.of("min.insync.replicas=1", "flush.mode=OS", "flush.mode=os"));
+        assertThat(config.topics()).isEqualTo(new TopicDefaults(4, 3, 1, FlushMode.OS));
+    }
+
+    @Test
+    void takesTheWholeOfAClusterMember() throws Exception {
+        BrokerConfig config = load(
+                "broker.id=2",
+                "listeners=grpc://:7400, raft://0.0.0.0:7401, http://[::1]:0",
+                "advertised.address=broker-2:7400",
+                "advertised.external.addresses=1@localhost:7400, 2@[::1]:7410",
+                "metadata.voters=1@broker-1:7401,3@broker-3:7401,2@broker-2:7401",
+                "log.dirs=/a,/b",
+                "log.roll.ms=60000",
+                "log.retention.ms=-1",
+                "message.timestamp.type=LogAppendTime");
+        assertThat(config.network().grpc().isAllInterfaces()).isTrue();
+        assertThat(config.network().raft().isAllInterfaces()).isTrue();
+        assertThat(config.network().http()).isEqualTo(new HostPort("::1", 0));
+        assertThat(config.network().advertised()).hasToString("broker-2:7400");
+        assertThat(config.network().external())
+                .isEqualTo(Map.of(
+                        new BrokerId(1), new HostPort("localhost", 7400), new BrokerId(2), new HostPort("::1", 7410)));
+        assertThat(config.metadata().voters())
+                .extracting(VoterAddress::broker)
+                .containsExactly(new BrokerId(1), new BrokerId(2), new BrokerId(3));
+        assertThat(config.storage().directories()).containsExactly(Path.of("/a"), Path.of("/b"));
+        assertThat(config.storage().log().segmentAge()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(-1);
+        assertThat(config.storage().log().timestamps()).isEqualTo(LogConfig.Timestamps.LOG_APPEND_TIME);
+    }
+
+    @Test
+    void aBrokerOutsideTheVotersIsNoneUntilItIsAdded() throws Exception {
+        BrokerConfig config = load("broker.id=9", "metadata.voters=1@a:7401");
+        assertThat(config.isVoter()).isFalse();
+        assertThat(config.quorum().isNamed()).isFalse();
+        assertThat(config.quorum().self()).isEqualTo(VoterAddress.parse("9@localhost:7401"));
+    }
+
+    @Test
+    void electionTimeoutsFollowFromTheNumberOfVotersUnlessTheyAreGiven() throws Exception {
+        assertThat(load().metadata().timings()).isEqualTo(QuorumTimings.single());
+        String three = "metadata.voters=1@a:7401,2@b:7401,3@c:7401";
+        assertThat(load(three).metadata().timings()).isEqualTo(QuorumTimings.several());
+        assertThat(load(three, "metadata.election.timeout.min.ms=2000").quorum().timings())
+                .extracting(QuorumTimings::electionMinMs, QuorumTimings::electionMaxMs)
+                .containsExactly(2000, 4000);
+    }
+
+    @Test
+    void aListenerOnAllInterfacesIsAdvertisedUnderTheNameOfTheMachine() throws Exception {
+        BrokerConfig config = load("listeners=grpc://:7500,raft://:7501,http://:7502");
+        assertThat(config.network().advertised().host()).isNotEmpty().isNotEqualTo("0.0.0.0");
+        assertThat(config.network().advertised().port()).isEqualTo(7500);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "broker.id=x; broker.id=x; a whole number from 0",
+                "broker.id=-1; broker.id=-1; a whole number from 0",
+                "num.partitions=0; num.partitions=0; from 1 to 10000",
+                "num.partitions=1e3; num.partitions=1e3; from 1 to 10000",
+                "log.segment.bytes=99999999999; 99999999999; from 1024",
+                "flush.mode=never; flush.mode=never; commit or os",
+                "message.timestamp.type=now; =now; CreateTime or LogAppendTime",
+                "listeners=grpc://a:1; one of the three is missing; grpc://HOST:PORT",
+                "listeners=grpc://a:1,grpc://b:2,raft://c:3; grpc is listed twice; each once",
+                "listeners=kafka://a:9092; one of the three is missing; grpc://HOST:PORT",
+                "listeners=plaintext://a:9092; is no grpc://; kafka://HOST:PORT",
+                "advertised.listeners=kafka://a:9092,kafka://b:9093; which are 1; advertised.listeners",
+                "auto.create.topics.enable=maybe; neither true nor false; true or false",
+                "listeners=grpc://a:1,,raft://b:1,http://c:1; empty part; grpc://HOST:PORT",
+                "listeners=grpc://a:x,raft://b:1,http://c:1; not a port number; grpc://HOST:PORT",
+                "listeners=grpc://a:70000,raft://b:1,http://c:1; 70000 is not in 0..65535; grpc://HOST:PORT",
+                "advertised.address=:7400; others cannot connect to it; HOST:PORT",
+                "advertised.address=host; lacks a port; HOST:PORT",
+                "metadata.voters=1@a:2,2@a:3,3@a:4,4@a:5,5@a:6,6@a:7,7@a:8,8@a:9; 8 voters; up to 7",
+                "kafka.listener.names=A,B; which are 1; kafka.listener.names",
+                "log.cleaner.threads=0; log.cleaner.threads; write log.cleaner.enable=false",
+                "metadata.voters=a:1; metadata.voters=a:1 from --set; ID@HOST:PORT",
+                "metadata.voters=1@a:2,1@b:2,2@c:2; named twice; ID@HOST:PORT",
+                "advertised.external.addresses=a:1; is not ID@HOST:PORT; for each broker",
+                "advertised.external.addresses=1@a:1,2@a:1; repeats a broker or an address; for each broker",
+                "advertised.external.addresses=1@0.0.0.0:1; others cannot connect to it; for each broker",
+                "log.dirs=/a,/a; is listed twice; directories",
+                "broker.session.timeout.ms=900; =900; at least twice broker.heartbeat.interval.ms (500)",
+                "metadata.election.timeout.max.ms=150; =150; above metadata.election.timeout.min.ms (400)",
+                "metadata.voters=1@a:7500; 1@a:7500; the port of its raft:// listener, 7401",
+                "brokr.id=1; unknown key brokr.id from --set; did you mean broker.id?",
+                "zookeeper.connect=a:2181; zookeeper.connect from --set is a setting of Kafka; write"
+                        + " metadata.voters=1@HOST1:7401",
+                "no.such.key=1; unknown key no.such.key from --set; config/broker.properties lists all keys",
+                "log.cleanup.policy=compact,forget; compact,forget; delete, compact, several of them",
+                "log.cleaner.min.cleanable.ratio=1.5; =1.5; a number from 0 to 1",
+                "offsets.retention.minutes=0; =0; a whole number from 1",
+                "group.max.session.timeout.ms=1000,; =1000,; a whole number from 1000",
+                "group.min.session.timeout.ms=3600000; =1800000; at least group.min.session.timeout.ms (3600000)",
+                "log.dirs; --set log.dirs; KEY=VALUE",
+            })
+    void badSettingsAreRefusedInOneLineWithKeyValueAndWhatIsAllowed(String set, String value, String allowed) {
+        assertThatThrownBy(() -> load(set))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(value)
+                .hasMessageContaining(allowed)
+                .extracting(Throwable::getMessage)
+                .asString()
+                .doesNotContain("\n");
+    }
+
+    @Test
+    void remoteStorageIsADirectoryOrABucket() throws Exception {
+        assertThat(load("remote.storage.url=file:///mnt/history").remote().url())
+                .contains("file:///mnt/history");
+        assertThatThrownBy(() -> load("remote.storage.url=s3://history/orders"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("needs remote.storage.credentials: file:PATH, environment");
+        assertThatThrownBy(() -> load("remote.storage.url=s3://history", "remote.storage.credentials=environment"))
+                .hasMessageContaining("needs remote.storage.region for Amazon S3, or remote.storage.endpoint");
+        assertThat(load(
+                                "remote.storage.url=s3://history",
+                                "remote.storage.credentials=environment",
+                                "remote.storage.region=eu-west-1")
+                        .remote()
+                        .s3()
+                        .region())
+                .contains("eu-west-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "remote.storage.url=s3://id:hunter22/x@history",
+                "remote.storage.url=s3://history/a/../b",
+                "remote.storage.url=s3://history?secret=hunter22",
+                "remote.storage.endpoint=https://id:hunter22@store",
+                "remote.storage.endpoint=store:9000",
+                "schema.registry.url=https://id:hunter22@registry",
+                "schema.registry.url=https://id:a/hunter22@registry:8081",
+                "schema.registry.url=id:hunter22@registry",
+                "remote.storage.credentials=id:hunter22"
+            })
+    void aWrongAddressIsRefusedWithoutItsSecret(String setting) {
+        assertThatThrownBy(() -> load(setting))
+                .hasMessageContaining(setting.substring(0, setting.indexOf('=')))
+                .hasMessageContaining("allowed: ")
+                .hasMessageNotContaining("hunter22");
+    }
+
+    @Test
+    void theBucketIsNamedInTheHostOnlyOnRequest() throws Exception {
+        assertThat(load("remote.storage.addressing=virtual").remote().s3().isVirtualHosted())
+                .isTrue();
+        assertThat(load("remote.storage.region=r").remote().s3().isVirtualHosted())
+                .isFalse();
+    }
+
+    @Test
+    void theDefaultsOfTieredTopicsHaveKafkasNames() throws Exception {
+        RemoteConfig remote = load(
+                        "remote.storage.url=file:///mnt/history",
+                        "log.remote.storage.enable=true",
+                        "log.local.retention.ms=1h",
+                        "log.local.retention.bytes=5000")
+                .remote();
+
+        assertThat(remote.newTopicSettings()).isEqualTo(Map.of("remote.storage.enable", "true"));
+        assertThat(remote.tier().with(Map.of("local.retention.bytes", "-2")))
+                .isEqualTo(TierConfig.ofBroker(3_600_000, -2));
+        assertThatThrownBy(() -> load("log.remote.storage.enable=true"))
+                .hasMessageContaining("unless remote.storage.url is set");
+    }
+
+    @Test
+    void kafkasStoragePluginIsAnsweredWithTheSettingThatReplacesIt() {
+        for (String setting :
+                List.of("remote.log.storage.system.enable=true", "rsm.config.storage.s3.bucket.name=history")) {
+            assertThatThrownBy(() -> load(setting)).hasMessageContaining("remote.storage.url=s3://BUCKET/PREFIX");
+        }
+        assertThatThrownBy(() -> load("remote.storage.bucket=history")).hasMessageContaining("remote.storage.bucket");
+    }
+
+    @Test
+    void segmentsMayBeSmallerThanBatches() throws Exception {
+        BrokerConfig config = load("log.segment.bytes=5000");
+        assertThat(config.storage().log().segmentBytes()).isEqualTo(5000);
+        assertThat(config.storage().produce().batchBytesMax()).isEqualTo(1_048_588);
+    }
+
+    @Test
+    void anUnknownVariableOfOursIsRefusedButNotThoseOfTheCommandsOrOfKubernetes() throws Exception {
+        assertThatThrownBy(() -> environment("LOGRAFT_BROKR_ID", "1"))
+                .hasMessageContaining("LOGRAFT_BROKR_ID")
+                .hasMessageContaining("did you mean broker.id?");
+        environment("LOGRAFT_BOOTSTRAP", "a:7400");
+        environment("LOGRAFT_HOME", "/opt/lograft");
+        environment("LOGRAFT_PORT", "tcp://10.0.0.1:7400");
+        environment("LOGRAFT_PORT_7400_TCP_ADDR", "10.0.0.1");
+        environment("LOGRAFT_SERVICE_HOST", "10.0.0.1");
+        assertThat(environment("LOGRAFT_BROKER_ID", "7").brokerId()).isEqualTo(new BrokerId(7));
+    }
+
+    @Test
+    void kafkasDefaultFilesNeedOneCorrection() throws Exception {
+        Path old = file("""
+            broker.id=0
+            num.network.threads=3
+            num.io.threads=8
+            socket.send.buffer.bytes=102400
+            socket.receive.buffer.bytes=102400
+            socket.request.max.bytes=104857600
+            log.dirs=/tmp/kafka-logs
+            num.partitions=1
+            num.recovery.threads.per.data.dir=1
+            offsets.topic.replication.factor=1
+            transaction.state.log.replication.factor=1
+            transaction.state.log.min.isr=1
+            log.retention.hours=168
+            log.segment.bytes=1073741824
+            log.retention.check.interval.ms=300000
+            zookeeper.connect=localhost:2181
+            zookeeper.connection.timeout.ms=6000
+            group.initial.rebalance.delay.ms=0
+            """);
+        assertThatThrownBy(() -> read(old))
+                .hasMessage("zookeeper.connect from " + old + " is a setting of Kafka; write metadata.voters="
+                        + "1@HOST1:7401,2@HOST2:7401,3@HOST3:7401, the same line in each broker; a broker without it is"
+                        + " a cluster of its own");
+        replace(old, "zookeeper.connect=.*\n", "");
+        ConfigReading corrected = read(old);
+        assertThat(corrected.config().brokerId()).isEqualTo(new BrokerId(0));
+        assertThat(corrected.notes())
+                .containsExactly("ignored, because Lograft does not need these Kafka settings: num.io.threads,"
+                        + " num.network.threads, socket.receive.buffer.bytes, socket.request.max.bytes,"
+                        + " socket.send.buffer.bytes, transaction.state.log.min.isr,"
+                        + " zookeeper.connection.timeout.ms");
+
+        Path recent = file("""
+            process.roles=broker,controller
+            node.id=1
+            controller.quorum.bootstrap.servers=localhost:9093
+            listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+            inter.broker.listener.name=PLAINTEXT
+            advertised.listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093
+            controller.listener.names=CONTROLLER
+            listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL
+            num.io.threads=8
+            log.dirs=/tmp/kraft-combined-logs
+            share.coordinator.state.topic.replication.factor=1
+            share.coordinator.state.topic.min.isr=1
+            """);
+        assertThatThrownBy(() -> read(recent))
+                .hasMessageStartingWith("4 settings cannot be used: controller.quorum.bootstrap.servers,"
+                        + " node.id, listeners, advertised.listeners\n")
+                .hasMessageContaining("\n  node.id: write broker.id=1, a different number for each broker\n")
+                .hasMessageContaining("\n  listeners: \"PLAINTEXT://:9092,CONTROLLER://:9093\" is not allowed")
+                .hasMessageEndingWith("\nbin/kafka-server-start.sh accepts the file of a Kafka broker unchanged")
+                .extracting(failure -> failure.getMessage().lines().count())
+                .isEqualTo(6L);
+        replace(recent, "(?m)^(advertised.listeners|controller.quorum.*|node.id|listeners)=.*\n", "");
+        read(recent);
+    }
+
+    @Test
+    void valuesOfUnknownKeysAreNotRepeated() throws Exception {
+        Path file = file("""
+            ssl.keystore.password=geheim123
+            sasl.jaas.config=x password="geheim123";
+            ssl.keystor.pasword=geheim123
+            my.secret=geheim123
+            log.retention.minutes=60
+            """);
+        assertThatThrownBy(() -> read(file))
+                .hasMessageStartingWith("5 settings cannot be used: ")
+                .hasMessageContaining("log.retention.minutes: write log.retention.ms=60min")
+                .extracting(Throwable::getMessage)
+                .asString()
+                .doesNotContain("geheim123");
+        assertThat(load("log.retention.ms=60min")
+                        .storage()
+                        .log()
+                        .cleanup()
+                        .retention()
+                        .ms())
+                .isEqualTo(3_600_000);
+    }
+
+    @Test
+    void aFileOfAnotherKindIsNotPrintedAsAWhole() throws Exception {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < 5_000; i++) {
+            text.append("word").append(i).append(" and more\n");
+        }
+        Path file = file(text.toString());
+        assertThatThrownBy(() -> read(file))
+                .hasMessageStartingWith("5000 settings cannot be used: ")
+                .extracting(failure -> failure.getMessage().length())
+                .asInstanceOf(INTEGER)
+                .isLessThan(5_000);
+    }
+
+    @Test
+    void theShippedFileWithEveryKeyUncommentedStarts() throws Exception {
+        Path file = file(Files.readString(SHIPPED_FILE).replaceAll("(?m)^#([a-z0-9.]+=)", "$1"));
+        assertThat(Files.readString(file)).contains("\nmetadata.voters=\n");
+        ConfigReading reading = read(file);
+        assertThat(reading.config()).isEqualTo(load());
+        assertThat(reading.changes()).isEmpty();
+        assertThat(reading.notes()).isEmpty();
+    }
+
+    @Test
+    void anEmptyValueIsTheDefaultAndAnEmptyVariableIsNone() throws Exception {
+        Path file = file("num.partitions=4\nmin.insync.replicas=\n");
+        Map<String, String> environment = Map.of("LOGRAFT_NUM_PARTITIONS", "", "LOGRAFT_ADVERTISED_ADDRESS", " ");
+        assertThat(ConfigLoader.load(Optional.of(file), environment, List.of()).topics())
+                .isEqualTo(new TopicDefaults(4, 3, 2, FlushMode.COMMIT));
+        assertThat(ConfigLoader.load(Optional.of(file), environment, List.of("num.partitions="))
+                        .topics()
+                        .partitionCount())
+                .as("--set wins")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void numbersMayHaveUnitsAndMinusOneIsNoLimit() throws Exception {
+        BrokerConfig config = load(
+                "log.retention.hours=7d",
+                "log.retention.bytes=10GB",
+                "log.segment.bytes=512 MB",
+                "broker.session.timeout.ms=10s",
+                "message.timestamp.after.max.ms=-1",
+                "offsets.retention.minutes=-1",
+                "log.cleaner.io.max.bytes.per.second=-1",
+                "producer.id.expiration.ms=-1");
+        assertThat(config.storage().log().cleanup().retention().ms()).isEqualTo(604_800_000);
+        assertThat(config.storage().log().cleanup().retention().bytes()).isEqualTo(10L << 30);
+        assertThat(config.storage().log().segmentBytes()).isEqualTo(512 << 20);
+        assertThat(config.liveness().sessionTimeout()).isEqualTo(Duration.ofSeconds(10));
+        assertThat(config.storage().log().producerExpiry()).isEqualTo(Duration.ofMillis(Long.MAX_VALUE));
+    }
+
+    @Test
+    void whatIsTakenOtherwiseThanWrittenIsTold() throws Exception {
+        Path file = file("""
+            num.partitions=4 # one a core
+            log.retention.ms=604800
+            broker.id=1
+            broker.id=7
+            log.dirs="/no/such/log"
+            metadata.dir=~/meta
+            """);
+        ConfigReading reading = ConfigLoader.read(Optional.of(file), Map.of("HOME", "/home/ops"), List.of());
+        assertThat(reading.config().brokerId()).isEqualTo(new BrokerId(7));
+        assertThat(reading.config().storage().directories()).containsExactly(Path.of("/no/such/log"));
+        assertThat(reading.config().metadata().directory()).isEqualTo(Path.of("/home/ops/meta"));
+        assertThat(reading.changes())
+                .containsOnlyKeys("broker.id", "num.partitions", "log.retention.ms", "log.dirs", "metadata.dir");
+        assertThat(reading.notes())
+                .containsExactly(
+                        "broker.id appears in " + file + " more than once; the last one counts, 7",
+                        "metadata.dir from " + file + " is read as /home/ops/meta",
+                        "num.partitions from " + file + " is read as 4",
+                        "log.dirs from " + file + " is read as /no/such/log",
+                        "log.retention.ms=604800 is a number of milliseconds; if seconds were meant, write 604800s");
+    }
+
+    @Test
+    void aDirectoryThatHasQuotesOrACommentInItsNameStaysInUse() throws Exception {
+        Path odd = Files.createDirectory(directory.resolve("log   # the big disk"));
+        ConfigReading reading = read(file("log.dirs=" + odd + "\n"));
+        assertThat(reading.config().storage().directories()).containsExactly(odd);
+        assertThat(reading.notes()).hasSize(1).first().asString().contains("is taken literally");
+    }
+
+    @Test
+    void aFileThatIsMissingOrNoTextIsRefusedWithItsName() throws IOException {
+        Path missing = directory.resolve("none.properties");
+        assertThatThrownBy(() -> ConfigLoader.load(Optional.of(missing), Map.of(), List.of()))
+                .hasMessage("configuration file " + missing + " does not exist");
+        Path binary = Files.write(directory.resolve("binary"), new byte[] {'a', (byte) 0xff, (byte) 0xfe, 0});
+        assertThatThrownBy(() -> ConfigLoader.load(Optional.of(binary), Map.of(), List.of()))
+                .hasMessageContaining("is not UTF-8 text");
+        assertThatThrownBy(() -> ConfigLoader.load(Optional.of(directory), Map.of(), List.of()))
+                .hasMessage("configuration file " + directory + " is a directory; name the file in it, such as "
+                        + directory.resolve("broker.properties"));
+    }
+
+    private static ConfigReading read(Path file) throws ConfigException {
+        return ConfigLoader.read(Optional.of(file), Map.of(), List.of());
+    }
+
+    private static void replace(Path file, String pattern, String replacement) throws IOException {
+        Files.writeString(file, Files.readString(file).replaceAll(pattern, replacement));
+    }
+
+    private static BrokerConfig load(String... sets) throws ConfigException {
+        return ConfigLoader.load(Optional.empty(), Map.of(), List.of(sets));
+    }
+
+    private static BrokerConfig environment(String name, String value) throws ConfigException {
+        return ConfigLoader.load(Optional.empty(), Map.of(name, value), List.of());
+    }
+
+    private Path file(String text) throws IOException {
+        return Files.writeString(directory.resolve("broker.properties"), text);
+    }
+}

@@ -1,0 +1,161 @@
+package io.lograft.broker.app.services;
+
+import static io.lograft.broker.app.services.QueueBench.LETTERS;
+import static io.lograft.broker.app.services.QueueBench.QUEUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.access.AccessRule;
+import io.lograft.access.Operation;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.service.DeadLetterGuard;
+import io.lograft.broker.queue.service.DeadLetterTopics;
+import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.SettingTable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Who may choose a dead-letter topic, and with which settings it is made. */
+final class DeadLetterGuardTest {
+    private static final String TOPIC = "errors.deadletterqueue.topic.name";
+    private static final String COPY = "errors.deadletterqueue.copy.record.enable";
+    private static final Map<String, String> TAKES_LETTERS = Map.of("errors.deadletterqueue.group.enable", "true");
+
+    private final QueueBench bench = new QueueBench(MetadataVersion.KAFKA_PARITY);
+    private final TestAccess access = new TestAccess(SecurityMode.REQUIRED);
+    private final DeadLetterTopics topics = bench.cluster.deadLetterTopics();
+
+    DeadLetterGuardTest() {
+        access.raiseMetadataVersion(MetadataVersion.KAFKA_PARITY);
+    }
+
+    private CommandReply set(String user, Map<String, String> settings) {
+        return bench.cluster.await(new DeadLetterGuard(topics, bench.queues())
+                .change(
+                        Optional.of(access.caller(user, "test")),
+                        new DeadLetterGuard.Change(QUEUE, settings, List.of(), List.of(), false),
+                        isValidateOnly -> new RuntimeChanges(bench.cluster.metadata)
+                                .alter(SettingsOwner.group(QUEUE), settings, List.of(), isValidateOnly)));
+    }
+
+    private void read(String topic, Map<String, String> settings) {
+        bench.run(bench.createTopic(topic, settings), new QueueCommand.Start());
+    }
+
+    private Map<String, String> settingsOf(String topic) {
+        return bench.cluster.metadata.image().topic(topic).orElseThrow().configs();
+    }
+
+    private void allowEve(Operation operation, String resource) {
+        access.put(AccessRule.allow("eve", operation, resource));
+    }
+
+    @Test
+    void aUserCannotSendLettersToATopicThatSheMayNotWrite() {
+        read("eve", Map.of());
+        bench.createTopic("dlq.pay", TAKES_LETTERS);
+        allowEve(Operation.ALL, "topic:eve*");
+
+        assertThat(set("eve", Map.of(TOPIC, "dlq.pay")).message()).contains("may not write", "dlq.pay");
+        assertThat(topics.nameOf(QUEUE)).isEmpty();
+
+        allowEve(Operation.WRITE, "topic:dlq.pay");
+        assertThat(set("eve", Map.of(TOPIC, "dlq.pay")).isOk()).isTrue();
+    }
+
+    @Test
+    void aUserCannotDivertRecordsThatSheMayNotReadNorLearnTheirTopic() {
+        allowEve(Operation.ALL, "topic:eve*");
+        assertThat(set("eve", Map.of(TOPIC, "eve-loot")).message())
+                .as("before the queue has topics")
+                .contains("may not read", QUEUE);
+
+        allowEve(Operation.ALL, "group:*");
+        read("secret", Map.of());
+
+        assertThat(set("eve", Map.of(TOPIC, "eve-loot")).message())
+                .contains("may not read")
+                .doesNotContain("secret");
+        assertThat(bench.cluster.metadata.image().topic("eve-loot")).isEmpty();
+    }
+
+    @Test
+    void switchingTheCopiesOnNeedsTheSameRightsButRepeatingASettingNeedsNone() {
+        read("secret", Map.of());
+        assertThat(set("admin", Map.of(TOPIC, LETTERS, COPY, "false")).isOk()).isTrue();
+
+        assertThat(set("eve", Map.of(TOPIC, LETTERS, COPY, "false", "share.order", "key"))
+                        .isOk())
+                .isTrue();
+        assertThat(set("eve", Map.of(COPY, "true")).error().isDenial()).isTrue();
+        assertThat(set("eve", Map.of(COPY, "")).error().isDenial()).isTrue();
+    }
+
+    @Test
+    void aMissingTopicNeedsTheRightToCreateIt() {
+        read("eve", Map.of());
+        allowEve(Operation.READ, "topic:eve");
+        allowEve(Operation.WRITE, "topic:*");
+
+        assertThat(set("eve", Map.of(TOPIC, LETTERS)).message()).contains("may not create");
+    }
+
+    @Test
+    void aLoopATopicThatTakesNoLettersAndAWrongSettingAreRefusedWithoutATrace() {
+        read("orders", TAKES_LETTERS);
+        bench.createTopic("plain", Map.of());
+
+        assertThat(set("admin", Map.of(TOPIC, "orders")).message()).contains("its own dead-letter topic");
+        assertThat(set("admin", Map.of(TOPIC, "plain")).message()).contains("takes no dead letters");
+        assertThat(set("admin", Map.of(TOPIC, LETTERS, "share.order", "random")).isOk())
+                .isFalse();
+        assertThat(bench.cluster.metadata.image().topic(LETTERS)).isEmpty();
+    }
+
+    @Test
+    void aNewTopicKeepsLettersAsWellAsTheQueuesTopicsKeepRecords() {
+        read("scans", Map.of("retention.ms", "2592000000", "max.message.bytes", "10000000"));
+        read("jobs", Map.of("remote.storage.enable", "true"));
+
+        assertThat(set("admin", Map.of(TOPIC, "failed")).message()).isEmpty();
+
+        assertThat(settingsOf("failed"))
+                .containsAllEntriesOf(TAKES_LETTERS)
+                .containsEntry("retention.ms", "2592000000")
+                .containsEntry("max.message.bytes", Integer.toString(SettingTable.BATCH_BYTES_LIMIT))
+                .containsEntry("remote.storage.enable", "true")
+                .containsEntry("remote.upload.interval.ms", "10000");
+        assertThat(topics.shortcomings(QUEUE, List.of("scans", "jobs"))).isEmpty();
+    }
+
+    @Test
+    void theQueuesOwnTopicGrowsWithEachTopicThatIsAddedAndNeverShrinks() {
+        assertThat(set("admin", Map.of(TOPIC, LETTERS)).message()).isEmpty();
+
+        read("table", Map.of("cleanup.policy", "compact", "remote.storage.enable", "true"));
+        read("short", Map.of("retention.ms", "1000"));
+
+        assertThat(settingsOf(LETTERS))
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("remote.storage.enable", "true");
+    }
+
+    @Test
+    void aUsersTopicIsLeftAloneAndItsShortcomingsAreNamed() {
+        bench.createTopic("mine", Map.of("errors.deadletterqueue.group.enable", "true", "cleanup.policy", "compact"));
+        Map<String, String> before = settingsOf("mine");
+        assertThat(set("admin", Map.of(TOPIC, "mine")).isOk()).isTrue();
+
+        read("scans", Map.of("retention.ms", "-1", "max.message.bytes", "10000000", "remote.storage.enable", "true"));
+
+        assertThat(settingsOf("mine")).isEqualTo(before);
+        assertThat(topics.shortcomings(QUEUE, List.of("scans")))
+                .containsOnlyKeys("cleanup.policy", "retention.ms", "max.message.bytes", "remote.storage.enable");
+    }
+}

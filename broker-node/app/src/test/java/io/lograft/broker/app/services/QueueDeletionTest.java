@@ -1,0 +1,41 @@
+package io.lograft.broker.app.services;
+
+import static io.lograft.broker.app.services.QueueBench.QUEUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.PartitionId;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class QueueDeletionTest {
+    @ParameterizedTest
+    @ValueSource(ints = {MetadataVersion.KAFKA_PARITY, MetadataVersion.STORED_PROCEDURES})
+    void theStateOfADeletedTopicGoesWithItsQueue(int metadataVersion) {
+        QueueBench bench = new QueueBench(metadataVersion);
+        PartitionId mails = bench.createTopic("mails", Map.of("remote.storage.enable", "true"));
+        bench.run(mails, new QueueCommand.Start());
+        bench.cluster.deleteTopic("mails");
+        assertThat(bench.cluster.metadata.image().remote().isRestorable(mails.topic()))
+                .isTrue();
+        assertThat(stateCount(bench)).isEqualTo(1);
+
+        assertThat(bench.cluster
+                        .await(bench.queues().delete(QUEUE, Optional.empty()))
+                        .message())
+                .isEmpty();
+
+        assertThat(stateCount(bench)).isZero();
+        assertThat(bench.cluster.await(bench.queues().topics(QUEUE)).topics()).isEmpty();
+    }
+
+    private static int stateCount(QueueBench bench) {
+        return bench.cluster.members().stream()
+                .flatMap(member -> bench.cluster.await(member.queues().snapshots()).stream())
+                .mapToInt(shard -> shard.entries().size())
+                .sum();
+    }
+}

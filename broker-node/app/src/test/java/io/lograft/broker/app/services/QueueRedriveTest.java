@@ -1,0 +1,303 @@
+package io.lograft.broker.app.services;
+
+import static io.lograft.broker.app.services.QueueBench.LETTERS;
+import static io.lograft.broker.app.services.QueueBench.QUEUE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.queue.redrive.RedriveOutcome;
+import io.lograft.broker.queue.redrive.RedriveStep;
+import io.lograft.broker.queue.runtime.RedriveGroup;
+import io.lograft.broker.queue.runtime.RedriveSteps;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.record.RecordHeader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Redrives over real logs and a real store. */
+final class QueueRedriveTest {
+    private final QueueBench bench = new QueueBench(MetadataVersion.STORED_PROCEDURES);
+    private final TransactionalCluster cluster = bench.cluster;
+    private final PartitionId letters =
+            bench.createTopic(LETTERS, Map.of("errors.deadletterqueue.group.enable", "true"));
+    private final PartitionId orders = bench.createTopic("orders", Map.of());
+
+    /** The offsets of the group billing.redrive. */
+    private final Map<PartitionId, RedriveEvent.GroupOffset> committed = new HashMap<>();
+
+    private final RedriveGroup group = new RedriveGroup() {
+        @Override
+        public CompletableFuture<RedriveEvent> offsets(String queue) {
+            return CompletableFuture.completedFuture(new RedriveEvent.Positions(Map.of(), Map.copyOf(committed)));
+        }
+
+        @Override
+        public CompletableFuture<RedriveEvent> commit(String queue, PartitionId partition, LetterPlace next) {
+            committed.put(partition, new RedriveEvent.GroupOffset(next.offset(), true));
+            return CompletableFuture.completedFuture(new RedriveEvent.Stored());
+        }
+    };
+
+    QueueRedriveTest() {
+        bench.set("errors.deadletterqueue.topic.name", LETTERS);
+    }
+
+    private RedriveSteps steps() {
+        return bench.queues().redriveSteps(QUEUE, () -> CompletableFuture.completedFuture(null), group);
+    }
+
+    private CompletableFuture<RedriveOutcome> begin(RedriveSteps steps) {
+        return bench.queues()
+                .redrive(QUEUE, cluster.metadata.image().topic(LETTERS).orElseThrow(), Optional.empty(), steps);
+    }
+
+    /** The numbers of letters that were offered, skipped and postponed. */
+    private List<Long> redrive() {
+        RedriveOutcome outcome = cluster.await(begin(steps()));
+        assertThat(outcome.failure()).isEmpty();
+        assertThat(outcome.resume()).isEmpty();
+        return List.of(outcome.offered(), outcome.skipped(), outcome.postponed());
+    }
+
+    private void kill(PartitionId partition, int count) {
+        bench.produce(partition, Collections.nCopies(count, "bad"));
+        assertThat(bench.work(partition, Settlement.Kind.REJECT)).hasSize(count);
+    }
+
+    private List<Long> accept(PartitionId partition) {
+        return bench.work(partition, Settlement.Kind.ACCEPT);
+    }
+
+    @Test
+    void eachLetterIsOfferedOnceThoughTheGroupExpiresAndTheQueueIsReset() {
+        kill(orders, 600);
+        assertThat(redrive()).containsExactly(600L, 0L, 0L);
+        assertThat(accept(orders)).hasSize(600);
+        assertThat(committed).containsEntry(letters, new RedriveEvent.GroupOffset(600, true));
+
+        committed.clear();
+        bench.run(orders, new QueueCommand.Reset(600));
+        cluster.restartAll();
+        kill(orders, 1);
+
+        assertThat(redrive()).containsExactly(1L, 0L, 0L);
+        assertThat(accept(orders)).containsExactly(600L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9})
+    void aKillAfterAnyStepNeitherLosesNorRepeatsALetter(int stepCount) {
+        PartitionId refunds = bench.createTopic("refunds", Map.of());
+        kill(orders, 200);
+        kill(refunds, 100);
+        RedriveSteps real = steps();
+        int[] left = {stepCount};
+        CompletableFuture<RedriveOutcome> killed = begin(step -> real.run(step)
+                .thenCompose(
+                        event -> --left[0] > 0 ? CompletableFuture.completedFuture(event) : new CompletableFuture<>()));
+        cluster.pass(1_000);
+        assertThat(killed).isNotDone();
+
+        cluster.restartAll();
+        List<Long> ofOrders = new ArrayList<>(accept(orders));
+        List<Long> ofRefunds = new ArrayList<>(accept(refunds));
+        redrive();
+        ofOrders.addAll(accept(orders));
+        ofRefunds.addAll(accept(refunds));
+
+        assertThat(ofOrders).hasSize(200).doesNotHaveDuplicates();
+        assertThat(ofRefunds).hasSize(100).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anOfferThatComesLateRepeatsNothingEvenAfterAReset() {
+        kill(orders, 3);
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        RedriveSteps real = steps();
+        CompletableFuture<RedriveOutcome> slow = begin(
+                step -> step instanceof RedriveStep.Offer ? late.thenCompose(go -> real.run(step)) : real.run(step));
+        cluster.pass(100);
+        redrive();
+        assertThat(accept(orders)).hasSize(3);
+        bench.run(orders, new QueueCommand.Reset(3));
+
+        late.complete(null);
+
+        assertThat(cluster.await(slow).offered()).isZero();
+        assertThat(accept(orders)).isEmpty();
+    }
+
+    @Test
+    void theRecordsOfARecreatedTopicAreNotOfferedThoughTheyLookTheSame() {
+        kill(orders, 3);
+        cluster.deleteTopic("orders");
+        PartitionId recreated = bench.createTopic("orders", Map.of());
+        bench.produce(recreated, Collections.nCopies(5, "bad"));
+        assertThat(accept(recreated)).hasSize(5);
+
+        assertThat(redrive()).containsExactly(0L, 3L, 0L);
+        assertThat(accept(recreated)).isEmpty();
+    }
+
+    @Test
+    void lettersAndThePositionOfTheFormerReleaseAreHonoured() {
+        bench.produce(orders, List.of("a", "b", "c"));
+        accept(orders);
+        List<String> values = List.of("a", "b", "another");
+        for (int offset = 0; offset < 3; offset++) {
+            bench.produce(
+                    letters,
+                    List.of(values.get(offset)),
+                    header("topic", "orders"),
+                    header("partition", "0"),
+                    header("offset", "" + offset),
+                    header("group", QUEUE));
+        }
+        bench.produce(
+                letters,
+                List.of("a"),
+                header("topic", "orders"),
+                header("partition", "0"),
+                header("offset", "0"),
+                header("group", "other"));
+        committed.put(letters, new RedriveEvent.GroupOffset(1, false));
+
+        assertThat(redrive()).containsExactly(1L, 1L, 0L);
+        assertThat(accept(orders)).containsExactly(1L);
+    }
+
+    private static RecordHeader header(String name, String value) {
+        return new RecordHeader("__dlq.errors." + name, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aPositionOfTheFormerReleaseOutlivesItsGroupOnceARedriveHasSeenIt() {
+        kill(orders, 2);
+        committed.put(letters, new RedriveEvent.GroupOffset(2, false));
+        assertThat(redrive()).containsExactly(0L, 0L, 0L);
+
+        committed.clear();
+
+        assertThat(redrive()).containsExactly(0L, 0L, 0L);
+    }
+
+    @Test
+    void aPositionBeyondALostTailSkipsNoLaterLetter() {
+        kill(orders, 2);
+        redrive();
+        accept(orders);
+        int epoch = cluster.metadata.image().partition(letters).orElseThrow().leaderEpoch();
+        assertThat(cluster.await(bench.queues().restoreRedrive(QUEUE, letters, new LetterPlace(epoch, 50)))
+                        .message())
+                .isEmpty();
+        bench.newEpoch(letters);
+        kill(orders, 1);
+
+        assertThat(redrive()).containsExactly(1L, 0L, 0L);
+    }
+
+    @Test
+    void thePositionIsBackedUpAndIsDeletedWithItsQueue() {
+        kill(orders, 2);
+        redrive();
+        assertThat(saved())
+                .filteredOn(start -> start.letterEpoch().isPresent())
+                .singleElement()
+                .satisfies(position -> {
+                    assertThat(position.partition()).isEqualTo(letters);
+                    assertThat(position.offset()).isEqualTo(2);
+                });
+
+        assertThat(cluster.await(bench.queues().delete(QUEUE, Optional.empty())).message())
+                .isEmpty();
+
+        assertThat(saved()).isEmpty();
+    }
+
+    private List<QueueStateShard.Start> saved() {
+        return cluster.members().stream()
+                .flatMap(member -> cluster.await(member.queues().snapshots()).stream())
+                .flatMap(shard -> shard.entries().stream())
+                .toList();
+    }
+
+    private CompletableFuture<RedriveOutcome> beginChosen(RedriveSteps steps, Long... offsets) {
+        return bench.queues().redriveChosen(QUEUE, Map.of(letters, Set.of(offsets)), steps);
+    }
+
+    private long redriveChosen(Long... offsets) {
+        RedriveOutcome outcome = cluster.await(beginChosen(steps(), offsets));
+        assertThat(outcome.failure()).isEmpty();
+        assertThat(outcome.skipped()).isZero();
+        return outcome.offered();
+    }
+
+    @Test
+    void chosenLettersAreOfferedOnceAndTheOthersStayForLater() {
+        kill(orders, 600);
+        assertThat(redriveChosen(3L, 400L, 599L)).isEqualTo(3);
+        assertThat(accept(orders)).containsExactly(3L, 400L, 599L);
+
+        bench.run(orders, new QueueCommand.Reset(600));
+        cluster.restartAll();
+        assertThat(redriveChosen(2L, 3L)).isEqualTo(1);
+        assertThat(accept(orders)).containsExactly(2L);
+
+        assertThat(redrive()).containsExactly(596L, 0L, 0L);
+        assertThat(accept(orders)).hasSize(596).doesNotContain(2L, 3L, 400L, 599L);
+        assertThat(redriveChosen(3L, 7L)).isZero();
+    }
+
+    @Test
+    void aChosenLetterThatAClientHasRedrivenIsNotOfferedAgain() {
+        kill(orders, 3);
+        committed.put(letters, new RedriveEvent.GroupOffset(2, false));
+
+        assertThat(redriveChosen(1L, 2L)).isEqualTo(1);
+        assertThat(accept(orders)).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3, 9_000})
+    void anOffsetWithoutALetterOfTheQueueStopsAllChosenOnes(long wrong) {
+        kill(orders, 2);
+        bench.produce(letters, List.of("no letter"));
+
+        RedriveEvent.Failed failed =
+                cluster.await(beginChosen(steps(), 0L, wrong)).failure().orElseThrow();
+
+        assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
+        assertThat(failed.message()).contains("offset " + wrong + " of partition 0");
+        assertThat(accept(orders)).isEmpty();
+    }
+
+    @Test
+    void aChosenRedriveWhoseAnswerIsLostCanBeRepeated() {
+        kill(orders, 3);
+        RedriveSteps real = steps();
+        RedriveEvent lost = new RedriveEvent.Failed(ErrorCode.UNAVAILABLE, "lost");
+        RedriveSteps losing =
+                step -> real.run(step).thenApply(event -> step instanceof RedriveStep.OfferChosen ? lost : event);
+        assertThat(cluster.await(beginChosen(losing, 1L)).failure()).isPresent();
+        cluster.restartAll();
+        assertThat(accept(orders)).containsExactly(1L);
+
+        assertThat(redriveChosen(1L)).isZero();
+    }
+}

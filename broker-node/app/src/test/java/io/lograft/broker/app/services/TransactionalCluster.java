@@ -1,0 +1,466 @@
+package io.lograft.broker.app.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.lograft.broker.api.ClusterFixture;
+import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.classic.ClassicGroup;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.host.BareHost;
+import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.broker.queue.service.DeadLetterTopics;
+import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.runtime.CollectedFailures;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
+import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
+import io.lograft.broker.replica.runtime.UnansweredProposals;
+import io.lograft.broker.replica.transport.LeaderConnections;
+import io.lograft.broker.replica.transport.ReplicationServer;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.transaction.TransactionSettings;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.ReplicateRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Three brokers with real logs, coordinators and calls between them, on one loop in virtual time. Each partition has one
+ * replica.
+ */
+final class TransactionalCluster implements Clock {
+    private static final long PATIENCE_MS = 30_000;
+
+    final ClusterFixture metadata = new ClusterFixture();
+    /** Calls to these brokers are lost without a trace. */
+    final Set<BrokerId> silent = new HashSet<>();
+
+    /** So are these requests. */
+    Predicate<Object> isLost = request -> false;
+
+    int callCount;
+
+    /** The broker that is asked whether a queue exists. If it is null, each broker answers that itself. */
+    BrokerId queueCoordinator;
+
+    QueueNames.Existence queueExistence = QueueNames.Existence.CONFIRMED;
+
+    private final EventLoop loop = EventLoop.withoutThread("all", this, () -> this.hasWork = true);
+    private final EventLoopGroup loops = new OneLoop().loops("all", 1, this);
+    private final Map<BrokerId, Member> members = new HashMap<>();
+    private long nowMs = 1_700_000_000_000L;
+    private long lastProducerId;
+    private boolean hasWork;
+
+    /** One broker. */
+    record Member(
+            FaultyFileStore disk,
+            ReplicaHost host,
+            PartitionRegistry registry,
+            DiskRoom room,
+            GroupCoordinators groups,
+            TransactionCoordinators coordinators,
+            TransactionCoordination transactions,
+            ProduceIntake intake,
+            QueueLeaders queues) {}
+
+    TransactionalCluster() {
+        for (int id = 1; id <= 3; id++) {
+            members.put(new BrokerId(id), start(new BrokerId(id), new FaultyFileStore()));
+        }
+    }
+
+    /** Replaces each broker by one that knows only what is on its disk. */
+    void restartAll() {
+        Map<BrokerId, FaultyFileStore> disks = new HashMap<>();
+        members.forEach((id, member) -> disks.put(id, member.disk().copy()));
+        for (Member member : members()) {
+            List.copyOf(member.registry().all())
+                    .forEach(replica -> await(BareHost.beginStop(member.host(), replica.id())));
+        }
+        disks.forEach((id, disk) -> members.put(id, start(id, disk)));
+        openReplicas();
+    }
+
+    private Member start(BrokerId self, FaultyFileStore disk) {
+        PartitionRegistry registry = new PartitionRegistry();
+        CoordinatorPort port = new CoordinatorPort();
+        DiskRoom room = new DiskRoom();
+        GroupCoordinators groups = new GroupCoordinators(
+                loops,
+                () -> true,
+                metadata::image,
+                GroupSettings.DEFAULT,
+                (groupId, kind) -> new ClassicGroup(groupId),
+                (reader, topic) -> true);
+        registry.watch(groups);
+        TransactionCoordinators coordinators = TransactionCoordinators.attach(
+                new TransactionCoordinators.Cluster(
+                        self,
+                        metadata::image,
+                        () -> CompletableFuture.completedFuture(null),
+                        broker -> Optional.of(new Link(broker)),
+                        topic(InternalTopic.TRANSACTIONS),
+                        topic(InternalTopic.OFFSETS)),
+                new TransactionCoordinators.Local(registry, port, groups, loops, () -> true),
+                TransactionSettings.DEFAULT);
+        PeerChannels noPeers = new PeerChannels(null, broker -> Optional.empty());
+        Ports ports = new Ports(
+                new ReplicationServer(() -> "cluster", registry),
+                new LeaderConnections(loop, noPeers, registry, ReplicateRequest.Hello::getDefaultInstance),
+                new UnansweredProposals(reason -> {
+                    throw new AssertionError(reason);
+                }),
+                Runnable::run,
+                new CollectedFailures(failure -> {
+                    throw new AssertionError(failure);
+                }),
+                room,
+                BrokerMetrics.NONE,
+                port);
+        ReplicaHost host = new ReplicaHost(directory(disk), BareHost.setup(loops, loop), registry, ports);
+        await(host.recover(LogConfig.DEFAULTS));
+        Leaderships none =
+                partition -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.empty(), -1);
+        return new Member(
+                disk,
+                host,
+                registry,
+                room,
+                groups,
+                coordinators,
+                new TransactionCoordination(
+                        coordinators,
+                        groups,
+                        registry,
+                        () -> CompletableFuture.completedFuture(++lastProducerId),
+                        metadata::image),
+                new ProduceIntake(new ProduceIntake.Environment(registry, none, loops), 0, () -> {}),
+                queues(self, registry));
+    }
+
+    private QueueLeaders queues(BrokerId self, PartitionRegistry registry) {
+        Leaderships facts = new ImageFacts(metadata::image);
+        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        LeaderOffsets offsets = new LeaderOffsets(registry, facts, barrier, loop);
+        return QueueLeaders.attach(
+                new QueueLeaders.Cluster(
+                        self,
+                        metadata::image,
+                        broker -> Optional.of(new Link(broker)),
+                        topic(InternalTopic.QUEUES),
+                        new QueueNames(
+                                queue -> new CoordinatorLocation.Found(
+                                        queueCoordinator == null ? self : queueCoordinator),
+                                queue -> CompletableFuture.completedFuture(queueExistence)),
+                        (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
+                new QueueLeaders.Local(
+                        new ProduceIntake.Environment(registry, facts, loops),
+                        new PartitionReader(registry, facts, new ReadJudge(facts, barrier), offsets, ReadSource.LOCAL),
+                        offsets,
+                        loops,
+                        64 << 20),
+                new QueueSettings(setting -> Optional.empty()));
+    }
+
+    DeadLetterTopics deadLetterTopics() {
+        return new DeadLetterTopics(
+                metadata::image,
+                new SettingSources(new BrokerId(1), Map.of()),
+                new TopicChanges(metadata, new TopicDefaults(1, 1, 1, FlushMode.COMMIT), metadata::image));
+    }
+
+    private static LogDirectory directory(FaultyFileStore disk) {
+        try {
+            return LogDirectory.open(disk, "boot");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    CoordinatorTopic topic(InternalTopic topic) {
+        return new CoordinatorTopic(
+                topic,
+                metadata::image,
+                metadata::submit,
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+    }
+
+    TopicId createTopic(String name, int partitionCount) {
+        return createTopic(name, partitionCount, Map.of());
+    }
+
+    TopicId createTopic(String name, int partitionCount, Map<String, String> settings) {
+        TopicId id = new TopicId(7, metadata.image().index());
+        metadata.carryOut(new MetadataCommand.CreateTopic(
+                id, name, partitionCount, 1, new TreeMap<>(settings), TopicDefaults.STANDARD, 0, false, false));
+        openReplicas();
+        return id;
+    }
+
+    void deleteTopic(String name) {
+        TopicImage topic = metadata.image().topic(name).orElseThrow();
+        for (int number = 0; number < topic.partitions().size(); number++) {
+            PartitionId id = new PartitionId(topic.id(), number);
+            await(BareHost.beginDelete(leaderOf(id).host(), id, new TopicPartition(name, number)));
+        }
+        metadata.carryOut(new MetadataCommand.DeleteTopic(name, Optional.empty()));
+    }
+
+    /** Opens the replicas that the metadata name. */
+    void openReplicas() {
+        for (TopicImage topic : metadata.image().topics()) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
+                PartitionId id = new PartitionId(topic.id(), number);
+                if (leaderOf(id).registry().find(id).isEmpty()) {
+                    ReplicaSpec spec = spec(topic, id);
+                    await(leaderOf(id).host().open(spec)).configure(spec);
+                }
+            }
+        }
+        pass(0);
+    }
+
+    private ReplicaSpec spec(TopicImage topic, PartitionId id) {
+        PartitionImage partition = metadata.image().partition(id).orElseThrow();
+        BrokerId leader = new BrokerId(partition.leader());
+        List<PartitionConfiguration.Member> replicas =
+                List.of(new PartitionConfiguration.Member(leader, 1, true, false, true));
+        return new ReplicaSpec(
+                id,
+                new TopicPartition(topic.name(), id.partition()),
+                LogConfig.DEFAULTS,
+                ProduceRules.of(1 << 20),
+                new PartitionConfiguration(
+                        leader, 1, Optional.of(leader), partition.leaderEpoch(), 1, replicas, 1, FlushMode.COMMIT, -1),
+                ReplicaSpec.Joining.NONE,
+                topic.internalTopic().isPresent());
+    }
+
+    Channel channelTo(BrokerId id) {
+        return new Link(id);
+    }
+
+    Member member(BrokerId id) {
+        return members.get(id);
+    }
+
+    Collection<Member> members() {
+        return members.values();
+    }
+
+    Member leaderOf(PartitionId id) {
+        return member(new BrokerId(metadata.image().partition(id).orElseThrow().leader()));
+    }
+
+    PartitionRuntime replica(PartitionId id) {
+        return leaderOf(id).registry().find(id).orElseThrow();
+    }
+
+    <T> T await(CompletableFuture<T> future) {
+        long untilMs = nowMs + PATIENCE_MS;
+        for (pass(0); !future.isDone() && nowMs < untilMs; ) {
+            pass(10);
+        }
+        assertThat(future).isDone();
+        return future.join();
+    }
+
+    void pass(long ms) {
+        long untilMs = nowMs + ms;
+        for (long idleMs = runAll(); nowMs < untilMs; idleMs = runAll()) {
+            nowMs += Math.min(idleMs, untilMs - nowMs);
+        }
+    }
+
+    /** Runs all that is due now, and returns the time until more is. */
+    private long runAll() {
+        long idleMs;
+        do {
+            hasWork = false;
+            idleMs = loop.runBatch();
+        } while (hasWork || idleMs == 0);
+        return idleMs;
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long wallMs() {
+        return nowMs;
+    }
+
+    private final class OneLoop implements ThreadSource {
+        @Override
+        public EventLoop loop(String name, Clock clock) {
+            return loop;
+        }
+
+        @Override
+        public Executor workers(String name, int count) {
+            return Runnable::run;
+        }
+
+        @Override
+        public Executor helpers(String name, int count) {
+            return Runnable::run;
+        }
+    }
+
+    /** A channel that calls another broker's service directly. */
+    private final class Link extends Channel {
+        private final BrokerId to;
+
+        Link(BrokerId to) {
+            this.to = to;
+        }
+
+        @Override
+        public String authority() {
+            return "broker-" + to;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // Client and server have the same types for a method.
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            callCount++;
+            return new DirectCall<>(
+                    (ServerMethodDefinition<Q, R>) Stream.of(
+                                    member(to).coordinators().peerService(),
+                                    member(to).queues().peerService())
+                            .map(service -> service.bindService().getMethod(method.getFullMethodName()))
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElseThrow(),
+                    request -> silent.contains(to) || isLost.test(request));
+        }
+    }
+
+    private static final class DirectCall<Q, R> extends ClientCall<Q, R> {
+        private final ServerMethodDefinition<Q, R> served;
+        private final Predicate<Object> loses;
+        private boolean isLost;
+        private ServerCall.Listener<Q> server;
+
+        DirectCall(ServerMethodDefinition<Q, R> served, Predicate<Object> loses) {
+            this.served = served;
+            this.loses = loses;
+        }
+
+        @Override
+        public void start(Listener<R> client, Metadata headers) {
+            ServerCall<Q, R> call = new ServerCall<>() {
+                @Override
+                public void request(int count) {}
+
+                @Override
+                public void sendHeaders(Metadata sent) {}
+
+                @Override
+                public void sendMessage(R message) {
+                    client.onMessage(message);
+                }
+
+                @Override
+                public void close(Status status, Metadata trailers) {
+                    client.onClose(status, trailers);
+                }
+
+                @Override
+                public boolean isCancelled() {
+                    return false;
+                }
+
+                @Override
+                public MethodDescriptor<Q, R> getMethodDescriptor() {
+                    return served.getMethodDescriptor();
+                }
+            };
+            server = served.getServerCallHandler().startCall(call, headers);
+        }
+
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void cancel(String message, Throwable cause) {
+            server.onCancel();
+        }
+
+        @Override
+        public void sendMessage(Q message) {
+            isLost = loses.test(message);
+            server.onMessage(message);
+        }
+
+        @Override
+        public void halfClose() {
+            if (!isLost) {
+                server.onHalfClose();
+            }
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueHead;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.queue.service.DeadLetterRules;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueueReset;
+import java.util.function.Consumer;
+
+/**
+ * Carries out an operator's command at the partition's leader. A reset or deletion passes through here too, because the
+ * leader would otherwise go on with what it has loaded.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class LeaderCommands {
+    private final HostedQueue queue;
+    private final PartitionId partition;
+    private final Consumer<QueueReport> answer;
+
+    LeaderCommands(HostedQueue queue, PartitionId partition, Consumer<QueueReport> answer) {
+        this.queue = queue;
+        this.partition = partition;
+        this.answer = answer;
+    }
+
+    void run(QueueCommand command) {
+        if (command instanceof QueueCommand.Start || command instanceof QueueCommand.Reset) {
+            queue.find(partition, this::refused).ifPresent(led -> {
+                if (isLoop(led.leadership())) {
+                    answer.accept(QueueReport.refused(
+                            ErrorCode.INVALID_CONFIG,
+                            DeadLetterRules.loop(queue.policy().deadLetterTopic())));
+                } else {
+                    carryOut(command);
+                }
+            });
+        } else {
+            carryOut(command);
+        }
+    }
+
+    /** A backup of 0.3.0 may have such a loop, and must still be restored. Workers get no records from it. */
+    private boolean isLoop(Leadership leadership) {
+        return leadership
+                        .partition
+                        .topicPartition()
+                        .topic()
+                        .equals(queue.policy().deadLetterTopic())
+                && !leadership.image().remote().isBeingRestored();
+    }
+
+    private void carryOut(QueueCommand command) {
+        switch (command) {
+            case QueueCommand.Reset reset
+            when reset.offset() < 0 ->
+                answer.accept(QueueReport.refused(
+                        ErrorCode.INVALID_REQUEST, "the offset " + reset.offset() + " is negative"));
+            case QueueCommand.Redrive redrive
+            when redrive.offsets().size() > QueueCommand.Redrive.OFFSETS_MAX ->
+                answer.accept(QueueReport.refused(
+                        ErrorCode.INVALID_REQUEST,
+                        "one command redrives " + QueueCommand.Redrive.OFFSETS_MAX + " records at most"));
+            case QueueCommand.Reset reset ->
+                queue.find(partition, this::refused).ifPresent(led -> reset(led.leadership(), reset.offset()));
+            case QueueCommand.Delete delete ->
+                queue.find(partition, this::refused)
+                        .ifPresent(led -> replace(led.leadership(), ByteString.EMPTY, QueueStatus.NOT_STARTED));
+            case QueueCommand.Start start ->
+                queue.find(partition, this::refused).ifPresent(led -> start(led.leadership(), start));
+            default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
+        }
+    }
+
+    /** A topic that was restored under another name has state already, but the queue does not list it yet. */
+    private void start(Leadership leadership, QueueCommand.Start start) {
+        queue.withState(
+                partition,
+                true,
+                (loaded, time) -> {
+                    QueueReport report = loaded.core.run(start, loaded.obstacle(time), time);
+                    enrol(leadership, () -> answer.accept(report));
+                },
+                this::refused);
+    }
+
+    private void enrol(Leadership leadership, Runnable then) {
+        leadership
+                .enrolment()
+                .ifPresentOrElse(
+                        enrolment -> ask(leadership, enrolment, then),
+                        () -> answer.accept(QueueReport.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
+    }
+
+    private void run(QueueCommand command, LoadedPartition loaded, QueueTime time) {
+        QueueReport report = loaded.core.run(command, loaded.obstacle(time), time);
+        if (report.changedCount() == 0) {
+            answer.accept(report);
+        } else {
+            loaded.writer.whenStored((code, message) ->
+                    answer.accept(code == ErrorCode.NONE ? report : QueueReport.refused(code, message)));
+        }
+    }
+
+    private void refused(LedPartition.Refusal why) {
+        answer.accept(
+                why.code() == ErrorCode.NONE
+                        ? QueueReport.of(QueueStatus.NOT_STARTED)
+                        : QueueReport.refused(why.code(), why.message()));
+    }
+
+    private void reset(Leadership leadership, long askedOffset) {
+        ReadView view = leadership.partition.view();
+        long offset = Math.max(askedOffset, view.logStartOffset());
+        long endOffset = Math.max(offset, view.highWatermark());
+        int epoch =
+                offset > view.highWatermark() ? -1 : leadership.partition.log().epochAt(offset - 1);
+        ByteString state = ByteString.copyFrom(
+                QueueHead.at(offset, epoch, queue.policy().rules()).encode());
+        QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
+        enrol(leadership, () -> replace(leadership, state, status));
+    }
+
+    private void replace(Leadership leadership, ByteString state, QueueStatus status) {
+        QueueReset.Builder reset = QueueReset.newBuilder()
+                .setLeaderEpoch(leadership.epoch)
+                .setMetadataIndex(leadership.image().index())
+                .setState(state);
+        ask(leadership, leadership.question().setReset(reset).build(), () -> answer.accept(QueueReport.of(status)));
+    }
+
+    private void ask(Leadership leadership, AskAboutQueueRequest request, Runnable then) {
+        var unused = leadership
+                .context
+                .peers()
+                .askStoreAgain(request)
+                .thenAccept(response -> leadership.loop.execute(() -> {
+                    // Also after a failure, as the store may have taken the request all the same.
+                    if (request.hasReset()) {
+                        leadership.context.queues().apply(queue.name()).drop(partition);
+                    }
+                    if (response.hasFailure()) {
+                        answer.accept(QueueMessages.report(response));
+                    } else {
+                        then.run();
+                    }
+                }));
+    }
+}

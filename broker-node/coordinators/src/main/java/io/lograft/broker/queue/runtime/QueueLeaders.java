@@ -1,0 +1,320 @@
+package io.lograft.broker.queue.runtime;
+
+import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.redrive.ChosenRedrive;
+import io.lograft.broker.queue.redrive.Redrive;
+import io.lograft.broker.queue.redrive.RedriveCursor;
+import io.lograft.broker.queue.redrive.RedriveOutcome;
+import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.queue.store.StoreQuestions;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.AskAboutQueueResponse;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** All queues of this broker, its part of their store, and its link to the other brokers. Safe for use by several threads. */
+public final class QueueLeaders implements QueueCoordination {
+    private static final long DEAD_LETTERS_WITHIN_MS = 5_000;
+    private static final long METRICS_WITHIN_MS = 1_000;
+
+    /**
+     * The cluster, as this broker reaches it.
+     *
+     * @param topic {@code __share_group_state}
+     */
+    public record Cluster(
+            BrokerId self,
+            Supplier<ClusterImage> image,
+            Function<BrokerId, Optional<? extends Channel>> channels,
+            CoordinatorTopic topic,
+            QueueNames names,
+            TopicAdditions additions) {}
+
+    /** Is told of a topic that a queue starts on, before the queue delivers its first record. The future never fails. */
+    public interface TopicAdditions {
+        CompletableFuture<Void> added(String queue, String topic);
+    }
+
+    /**
+     * The parts of this broker.
+     *
+     * @param loops run the queues and their store
+     * @param bytesMax the heap that all queues together may use
+     */
+    public record Local(
+            ProduceIntake.Environment intakes,
+            PartitionReader reader,
+            LeaderOffsets offsets,
+            EventLoopGroup loops,
+            long bytesMax) {}
+
+    private final QueueContext context;
+    private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
+    private final QueueNames queueNames;
+    private final BindableService peerService;
+
+    /** Each entry is used and changed only on the loop of its queue. */
+    private final Map<String, HostedQueue> queues = new ConcurrentHashMap<>();
+
+    /** Before the broker has its first replica. The session must also call {@link #imageChanged}. */
+    public static QueueLeaders attach(Cluster cluster, Local local, QueueSettings settings) {
+        QueueLeaders made = new QueueLeaders(cluster, local, settings);
+        local.intakes().partitions().watch(made.store);
+        return made;
+    }
+
+    private QueueLeaders(Cluster cluster, Local local, QueueSettings settings) {
+        QueuePeers peers = new QueuePeers(cluster, local.loops().loopFor(0), this::answer);
+        context = new QueueContext(
+                cluster.image(),
+                local,
+                settings,
+                peers,
+                new QueueMemory(local.bytesMax()),
+                this::hosted,
+                cluster.additions());
+        store = new CoordinatorRuntime<>(
+                StoreQuestions.KIND,
+                (partition, inbox) -> new QueueStateShard(this::isDeleted, new LeaderReminders(context)),
+                local.loops(),
+                () -> true,
+                cluster.image());
+        queueNames = cluster.names();
+        peerService = new QueuePeerApi(cluster.image(), this::answer);
+    }
+
+    private boolean isDeleted(ByteString topicId, long metadataIndex) {
+        ClusterImage image = context.image().get();
+        TopicId id = TopicId.fromBytes(topicId.toByteArray());
+        return image.index() >= metadataIndex
+                && image.topic(id).isEmpty()
+                && !image.remote().isRestorable(id);
+    }
+
+    /** Removes the state of deleted topics, once they cannot be restored. */
+    public void imageChanged(ClusterImage before, ClusterImage now, Optional<List<MetadataRecord>> records) {
+        if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
+            store.topicsChanged(QueueStateShard::sweep);
+        }
+    }
+
+    /** For backups: where the queues start, for each shard of the store that is active here. */
+    public CompletableFuture<List<CoordinatorRuntime.Snapshot<QueueStateShard.Start>>> snapshots() {
+        return store.snapshots(
+                shard -> shard.starts(name -> context.image().get().topic(name).map(TopicImage::id)));
+    }
+
+    /** The gRPC service that other brokers call. */
+    public BindableService peerService() {
+        return peerService;
+    }
+
+    @Override
+    public QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener) {
+        return new WorkerSession(member, kind, listener, work -> onLoop(queue, work));
+    }
+
+    private EventLoop loopOf(String queue) {
+        return context.local().loops().loopFor(queue.hashCode());
+    }
+
+    private void onLoop(String queue, Consumer<HostedQueue> work) {
+        loopOf(queue).execute(() -> work.accept(hosted(queue)));
+    }
+
+    /** On the queue's loop. A round follows whatever the caller does with it. */
+    private HostedQueue hosted(String name) {
+        HostedQueue queue = queues.computeIfAbsent(
+                name, absent -> new HostedQueue(context, name, loopOf(name), unused -> queues.remove(name, unused)));
+        queue.wake();
+        return queue;
+    }
+
+    @Override
+    public CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command) {
+        return context.peers()
+                .askLeader(QueueMessages.about(queue, partition)
+                        .setCommand(QueueMessages.message(command))
+                        .build())
+                .thenApply(QueueMessages::report);
+    }
+
+    @Override
+    public CompletableFuture<QueueTopics> topics(String queue) {
+        return new QueueDeletion(context, queue)
+                .forget(List.of())
+                .thenApply(answer -> outcome(answer, List.copyOf(answer.getTopicNamesList())));
+    }
+
+    private static QueueTopics outcome(AskAboutQueueResponse answer, List<String> topics) {
+        return new QueueTopics(QueueMessages.error(answer), answer.getFailure().getMessage(), topics);
+    }
+
+    @Override
+    public CompletableFuture<QueueTopics> delete(String queue, Optional<List<String>> topics) {
+        return topics(queue).thenCompose(known -> {
+            if (known.error() != ErrorCode.NONE) {
+                return CompletableFuture.completedFuture(known);
+            }
+            QueueDeletion deletion = new QueueDeletion(context, queue);
+            return topics.map(asked -> deletion.ofTopics(
+                            known.topics().stream().filter(asked::contains).toList()))
+                    .orElseGet(() -> deletion.ofQueue(known.topics()))
+                    .thenApply(answer -> outcome(answer, known.topics()));
+        });
+    }
+
+    @Override
+    public CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next) {
+        if (context.image().get().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+            return CompletableFuture.completedFuture(QueueReport.refused(
+                    ErrorCode.INVALID_REQUEST,
+                    "the position of a redrive needs metadata version " + MetadataVersion.STORED_PROCEDURES));
+        }
+        return ClusterRedriveSteps.advance(context, queue, letters, next).thenApply(QueueMessages::report);
+    }
+
+    /** The steps of a redrive, for {@link #redrive}. Only from {@link MetadataVersion#STORED_PROCEDURES} on. */
+    public RedriveSteps redriveSteps(String queue, LeadershipBarrier barrier, RedriveGroup group) {
+        return new ClusterRedriveSteps(context, queue, barrier, group);
+    }
+
+    /** Runs one call of a redrive, over the letters in this topic. */
+    public CompletableFuture<RedriveOutcome> redrive(
+            String queue, TopicImage letters, Optional<RedriveCursor> resume, RedriveSteps steps) {
+        EventLoop loop = loopOf(queue);
+        Redrive core = new Redrive(
+                letters.id(), letters.partitions().size(), resume, loop.clock().nowMs());
+        return new RedriveRun(core, steps, loop).begin();
+    }
+
+    /** Redrives the letters at these offsets of the dead-letter topic's partitions. */
+    public CompletableFuture<RedriveOutcome> redriveChosen(
+            String queue, Map<PartitionId, Set<Long>> letters, RedriveSteps steps) {
+        return new RedriveRun(new ChosenRedrive(letters), steps, loopOf(queue)).begin();
+    }
+
+    @Override
+    public QueuePolicy policy(String queue) {
+        return context.settings().policy(context.image().get(), queue);
+    }
+
+    @Override
+    public <T> T setting(String queue, Setting<T> setting) {
+        return context.settings().of(context.image().get(), queue, setting);
+    }
+
+    /** In the text format of Prometheus. */
+    public CompletableFuture<String> metrics() {
+        return samples().thenApply(QueueMetrics::text);
+    }
+
+    /** Of the loaded partitions. A queue whose loop is busy for too long is left out. */
+    public CompletableFuture<List<QueueMetrics.Sample>> samples() {
+        List<CompletableFuture<List<QueueMetrics.Sample>>> parts = new ArrayList<>();
+        for (String name : new TreeSet<>(queues.keySet())) {
+            CompletableFuture<List<QueueMetrics.Sample>> part = new CompletableFuture<>();
+            onLoop(name, queue -> part.complete(queue.samples()));
+            parts.add(part.completeOnTimeout(List.of(), METRICS_WITHIN_MS, TimeUnit.MILLISECONDS));
+        }
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(done ->
+                        parts.stream().flatMap(part -> part.join().stream()).toList());
+    }
+
+    /** Answers a question of this broker or another. */
+    private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest request) {
+        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
+        if (request.hasDeadLetters()) {
+            appendDeadLetters(request, answer);
+        } else if (request.hasReadLetters()) {
+            return new LetterReading(context, loopOf(request.getQueue()), request).begin();
+        } else if (request.hasOfferLetters()) {
+            onLoop(request.getQueue(), new LetterOffer(request, answer)::run);
+        } else if (request.hasCheckName()) {
+            return queueNames
+                    .check()
+                    .apply(request.getQueue())
+                    .thenApply(found -> found.error() == ErrorCode.NONE
+                            ? AskAboutQueueResponse.getDefaultInstance()
+                            : QueueMessages.refusal(found.error(), found.message()));
+        } else if (request.hasReminder()) {
+            onLoop(request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));
+            answer.complete(AskAboutQueueResponse.getDefaultInstance());
+        } else if (request.hasCommand()) {
+            QueueMessages.command(request.getCommand())
+                    .ifPresentOrElse(
+                            command -> onLoop(
+                                    request.getQueue(),
+                                    queue -> new LeaderCommands(
+                                                    queue,
+                                                    QueueMessages.partition(request),
+                                                    report -> answer.complete(QueueMessages.message(report)))
+                                            .run(command)),
+                            () -> answer.complete(
+                                    QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
+        } else {
+            return store.handleAsOfNow(request, new CompletableFuture<>());
+        }
+        return answer;
+    }
+
+    private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
+        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+                QueueMessages.partition(request),
+                ByteBuffer.wrap(request.getDeadLetters().toByteArray()),
+                RequiredAcks.ALL,
+                DEAD_LETTERS_WITHIN_MS,
+                -1,
+                SentSequences.NONE,
+                Optional.empty());
+        new ProduceIntake(context.local().intakes(), request.getPartition(), () -> {})
+                .accept(
+                        batch,
+                        (outcome, timeMs) -> answer.complete(
+                                outcome instanceof ProduceOutcome.Refused refused
+                                        ? QueueMessages.refusal(refused.code(), refused.message())
+                                        : AskAboutQueueResponse.getDefaultInstance()));
+    }
+}

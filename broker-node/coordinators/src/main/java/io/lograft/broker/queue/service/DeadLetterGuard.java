@@ -1,0 +1,118 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.service.SettingChange;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Stands before each change of a group's settings, in both protocols. The broker copies a queue's records into its
+ * dead-letter topic, so a user who chooses that topic must be allowed to do the same: read the queue's topics, and write to
+ * it. Safe for use by several threads.
+ */
+public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues) {
+    private static final String TOPIC_KEY = SettingTable.SHARE_DEAD_LETTER_TOPIC.key();
+    private static final String COPY_KEY = SettingTable.SHARE_DEAD_LETTER_COPY.key();
+
+    /**
+     * A change of a group's settings.
+     *
+     * @param newTopics those that a new queue will read
+     */
+    public record Change(
+            String queue,
+            Map<String, String> set,
+            Collection<String> removed,
+            List<String> newTopics,
+            boolean isValidateOnly) {}
+
+    /** Takes the change to the controller. */
+    public interface Submission {
+        CompletableFuture<CommandReply> submit(boolean isValidateOnly);
+    }
+
+    /** Checks the change, prepares the dead-letter topic, and submits the change. Without a caller no rights are checked. */
+    public CompletableFuture<CommandReply> change(Optional<Caller> caller, Change change, Submission submission) {
+        SettingsOwner owner = SettingsOwner.group(change.queue());
+        Map<String, String> before = topics.image().get().settings(owner);
+        SettingChange plain = SettingChange.of(owner, change.set(), change.removed());
+        Map<String, String> after = new HashMap<>(before);
+        after.keySet().removeAll(plain.removed());
+        after.putAll(plain.set());
+        String name = after.getOrDefault(TOPIC_KEY, "");
+        boolean startsCopying =
+                !SettingTable.SHARE_DEAD_LETTER_COPY.ofGroup(before).orElse(true)
+                        && !before.get(COPY_KEY).equals(after.get(COPY_KEY));
+        if (name.isEmpty() || !(startsCopying || plain.set().containsKey(TOPIC_KEY))) {
+            return submission.submit(change.isValidateOnly());
+        }
+        // Tools send all settings again when they change one.
+        boolean isChoice = startsCopying
+                || !name.equals(before.get(TOPIC_KEY))
+                || !change.newTopics().isEmpty();
+        return then(
+                then(submission.submit(true), () -> prepare(caller, change, name, isChoice)),
+                () -> submission.submit(change.isValidateOnly()));
+    }
+
+    private static CompletableFuture<CommandReply> then(
+            CompletableFuture<CommandReply> first, Supplier<CompletableFuture<CommandReply>> next) {
+        return first.thenCompose(reply -> reply.isOk() ? next.get() : first);
+    }
+
+    private CompletableFuture<CommandReply> prepare(
+            Optional<Caller> caller, Change change, String name, boolean isChoice) {
+        return queues.topics(change.queue()).thenCompose(known -> {
+            if (known.error() != ErrorCode.NONE) {
+                return CompletableFuture.completedFuture(CommandReply.refused(known.error(), known.message()));
+            }
+            SortedSet<String> sources = new TreeSet<>(known.topics());
+            sources.addAll(change.newTopics());
+            boolean isMissing = topics.image().get().topic(name).isEmpty();
+            return caller.filter(any -> isChoice || isMissing)
+                    .flatMap(user -> refusal(user, change.queue(), sources, name)
+                            .or(() -> isMissing
+                                    ? user.refusal(Operation.CREATE, Resource.topic(name))
+                                    : Optional.empty()))
+                    .map(why -> CompletableFuture.completedFuture(CommandReply.refused(why.code(), why.message())))
+                    .orElseGet(() -> topics.prepare(change.queue(), name, sources, change.isValidateOnly()));
+        });
+    }
+
+    /** The topics of a queue that has none yet are not known, so only a user who may be its worker chooses for it. */
+    private static Optional<Refusal> refusal(Caller caller, String queue, Collection<String> sources, String name) {
+        return caller.refusal(Operation.WRITE, Resource.topic(name))
+                .or(() -> sources.isEmpty()
+                        ? caller.refusal(Operation.READ, Resource.group(queue))
+                        : refusalToRead(caller, queue, sources));
+    }
+
+    /** Names no topic that the caller may not see. */
+    public static Optional<Refusal> refusalToRead(Caller caller, String queue, Collection<String> topics) {
+        for (String topic : topics) {
+            Optional<Refusal> refusal = caller.refusal(Operation.READ, Resource.topic(topic));
+            if (refusal.isPresent()) {
+                return caller.maySee(topic) || !refusal.get().code().isDenial()
+                        ? refusal
+                        : Optional.of(new Refusal(
+                                refusal.get().code(),
+                                caller.identity().principal() + " may not read all topics of queue '" + queue + "'"));
+            }
+        }
+        return Optional.empty();
+    }
+}

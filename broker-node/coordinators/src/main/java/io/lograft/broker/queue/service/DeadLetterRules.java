@@ -1,0 +1,96 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.metadata.setting.SettingTable;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The settings with which a dead-letter topic keeps the letters of a queue's topics as well as those keep the records. Pure. */
+public final class DeadLetterRules {
+    /** A restored queue starts behind its dead records, so their letters should reach the bucket before that start does. */
+    private static final long UPLOAD_INTERVAL_MS_MAX = 10_000;
+
+    private static final String FOR_EVER = "-1";
+    private static final String RETENTION_MS = SettingTable.RETENTION_MS.topicKey();
+    private static final String RETENTION_BYTES = SettingTable.RETENTION_BYTES.topicKey();
+    private static final String CLEANUP = SettingTable.CLEANUP_POLICY.topicKey();
+    private static final String REMOTE = SettingTable.REMOTE_STORAGE.topicKey();
+    private static final String UPLOAD_INTERVAL = SettingTable.REMOTE_UPLOAD_INTERVAL.topicKey();
+    private static final String SIZE = SettingTable.MESSAGE_BYTES_MAX.topicKey();
+
+    private DeadLetterRules() {}
+
+    /** The name of the topic that belongs to this queue alone. A queue's name may have characters that a topic's may not. */
+    public static String ownTopic(String queue) {
+        return "dlq." + queue.replaceAll("[^a-zA-Z0-9._-]", "_");
+    }
+
+    /** The refusal of a queue that would read its dead-letter topic. */
+    public static String loop(String topic) {
+        return "a queue cannot read its own dead-letter topic '" + topic + "'";
+    }
+
+    /**
+     * What to set on a dead-letter topic that the broker manages. Nothing is ever lowered. The size has no limit of its own:
+     * a letter is larger than its record, and that may have been compressed together with others.
+     *
+     * @param letters all settings of the topic, with the defaults
+     * @param sources the same of each of the queue's topics
+     */
+    static SortedMap<String, String> changes(Map<String, String> letters, List<Map<String, String>> sources) {
+        SortedMap<String, String> changes = shortcomings(letters, sources);
+        if (number(letters, SIZE) < SettingTable.BATCH_BYTES_LIMIT) {
+            changes.put(SIZE, Integer.toString(SettingTable.BATCH_BYTES_LIMIT));
+        }
+        // One partition takes the letters of many, so no limit by size is known to be enough.
+        if (number(letters, RETENTION_BYTES) != Long.MAX_VALUE) {
+            changes.put(RETENTION_BYTES, FOR_EVER);
+        }
+        sources.stream()
+                .filter(DeadLetterRules::isUploaded)
+                .mapToLong(source -> Math.min(UPLOAD_INTERVAL_MS_MAX, number(source, UPLOAD_INTERVAL)))
+                .filter(intervalMs -> intervalMs < number(letters, UPLOAD_INTERVAL))
+                .min()
+                .ifPresent(intervalMs -> changes.put(UPLOAD_INTERVAL, Long.toString(intervalMs)));
+        return changes;
+    }
+
+    /** The settings without which a letter may not fit, or be gone while its record would still be there. */
+    static SortedMap<String, String> shortcomings(Map<String, String> letters, List<Map<String, String>> sources) {
+        SortedMap<String, String> needed = new TreeMap<>();
+        if (letters.getOrDefault(CLEANUP, "").contains(SettingTable.COMPACT)) {
+            needed.put(CLEANUP, "delete");
+        }
+        for (String key : List.of(RETENTION_MS, RETENTION_BYTES)) {
+            long longest = sources.stream()
+                    .mapToLong(source -> limit(source, key))
+                    .max()
+                    .orElse(0);
+            if ((needed.containsKey(CLEANUP) ? number(letters, key) : limit(letters, key)) < longest) {
+                needed.put(key, longest == Long.MAX_VALUE ? FOR_EVER : Long.toString(longest));
+            }
+        }
+        if (sources.stream().anyMatch(source -> number(source, SIZE) > number(letters, SIZE))) {
+            needed.put(SIZE, Integer.toString(SettingTable.BATCH_BYTES_LIMIT));
+        }
+        if (!isUploaded(letters) && sources.stream().anyMatch(DeadLetterRules::isUploaded)) {
+            needed.put(REMOTE, "true");
+        }
+        return needed;
+    }
+
+    private static boolean isUploaded(Map<String, String> topic) {
+        return Boolean.parseBoolean(topic.get(REMOTE));
+    }
+
+    private static long limit(Map<String, String> topic, String key) {
+        return topic.getOrDefault(CLEANUP, "").contains("delete") ? number(topic, key) : Long.MAX_VALUE;
+    }
+
+    /** Long.MAX_VALUE for no limit. */
+    private static long number(Map<String, String> topic, String key) {
+        long value = Long.parseLong(topic.getOrDefault(key, FOR_EVER));
+        return value < 0 ? Long.MAX_VALUE : value;
+    }
+}

@@ -1,0 +1,105 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates dead-letter topics, and fits them to the topics of their queues. Safe for use by several threads. */
+public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources settings, TopicChanges topics) {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopics.class);
+
+    /** The queue's dead-letter topic; empty text if it has none. */
+    public String nameOf(String queue) {
+        return SettingTable.SHARE_DEAD_LETTER_TOPIC
+                .ofGroup(image.get().settings(SettingsOwner.group(queue)))
+                .orElse("");
+    }
+
+    /** Creates the topic if it is missing. The owner of an existing one has to allow dead letters. */
+    CompletableFuture<CommandReply> prepare(
+            String queue, String name, Collection<String> sources, boolean isValidateOnly) {
+        if (sources.contains(name)) {
+            return refuse(DeadLetterRules.loop(name));
+        }
+        ClusterImage now = image.get();
+        TopicImage topic = now.topic(name).orElse(null);
+        if (topic == null) {
+            Map<String, String> own = DeadLetterRules.changes(
+                    SettingSources.values(settings.newTopicLayers(now, Map.of())), settingsOf(now, sources));
+            own.put(SettingTable.TAKES_DEAD_LETTERS.topicKey(), "true");
+            return topics.create(name, 1, 0, own, isValidateOnly)
+                    .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? CommandReply.OK : reply);
+        }
+        if (!takesLetters(topic)) {
+            return refuse("topic '" + name + "' takes no dead letters: set "
+                    + SettingTable.TAKES_DEAD_LETTERS.topicKey() + "=true on it, or name another topic");
+        }
+        return isValidateOnly ? CompletableFuture.completedFuture(CommandReply.OK) : fit(queue, topic, sources);
+    }
+
+    private static CompletableFuture<CommandReply> refuse(String message) {
+        return CompletableFuture.completedFuture(CommandReply.refused(ErrorCode.INVALID_CONFIG, message));
+    }
+
+    private static boolean takesLetters(TopicImage topic) {
+        return SettingTable.TAKES_DEAD_LETTERS.ofTopic(topic.configs()).orElse(false);
+    }
+
+    /** For a topic that the queue starts on. A failure does not stop the queue: it shows in {@link #shortcomings}. */
+    public CompletableFuture<Void> topicAdded(String queue, String source) {
+        return image.get()
+                .topic(nameOf(queue))
+                .filter(DeadLetterTopics::takesLetters)
+                .map(topic -> fit(queue, topic, List.of(source)))
+                .orElseGet(() -> CompletableFuture.completedFuture(CommandReply.OK))
+                .thenAccept(reply -> {
+                    if (!reply.isOk()) {
+                        LOG.warn(
+                                "the dead-letter topic of queue '{}' is not fitted to topic '{}': {}",
+                                queue,
+                                source,
+                                reply.message());
+                    }
+                });
+    }
+
+    /** A topic with any other name may be shared, or be its owner's choice, so its settings stay. */
+    private CompletableFuture<CommandReply> fit(String queue, TopicImage topic, Collection<String> sources) {
+        ClusterImage now = image.get();
+        Map<String, String> changes = topic.name().equals(DeadLetterRules.ownTopic(queue))
+                ? DeadLetterRules.changes(
+                        SettingSources.values(settings.topicLayers(now, topic)), settingsOf(now, sources))
+                : Map.of();
+        return changes.isEmpty()
+                ? CompletableFuture.completedFuture(CommandReply.OK)
+                : topics.alter(topic.name(), changes, List.of(), false);
+    }
+
+    /** The settings that the queue's dead-letter topic needs to keep letters as well as these topics keep records. */
+    public Map<String, String> shortcomings(String queue, Collection<String> sources) {
+        ClusterImage now = image.get();
+        return now.topic(nameOf(queue))
+                .<Map<String, String>>map(topic -> DeadLetterRules.shortcomings(
+                        SettingSources.values(settings.topicLayers(now, topic)), settingsOf(now, sources)))
+                .orElse(Map.of());
+    }
+
+    private List<Map<String, String>> settingsOf(ClusterImage now, Collection<String> names) {
+        return names.stream()
+                .flatMap(name -> now.topic(name).stream())
+                .map(topic -> SettingSources.values(settings.topicLayers(now, topic)))
+                .toList();
+    }
+}

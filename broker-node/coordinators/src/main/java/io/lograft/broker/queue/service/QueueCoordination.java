@@ -1,0 +1,47 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Queues, for the clients of every protocol. It knows neither members nor rights: the group's coordinator and the fronts
+ * check those. No future completes exceptionally. Safe for use by several threads.
+ */
+public interface QueueCoordination {
+
+    /** The outcome of a call about a whole queue, and the names of the topics that the queue had started on. */
+    record QueueTopics(ErrorCode error, String message, List<String> topics) {}
+
+    /**
+     * Opens a session, which must be closed. A partition starts by {@code share.auto.offset.reset} when first used, if
+     * {@link QueueNames} confirms that the queue exists.
+     */
+    QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener);
+
+    /** Takes the command to the partition's leader, on whichever broker that is. Makes one attempt. */
+    CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command);
+
+    /** Tells the topics that the queue has state for. */
+    CompletableFuture<QueueTopics> topics(String queue);
+
+    /** Deletes the queue's state for all partitions of these topics, or of all topics if there is no list. */
+    CompletableFuture<QueueTopics> delete(String queue, Optional<List<String>> topics);
+
+    /** Gives the queue the position of its redrives from a backup, unless it has a later one. */
+    CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next);
+
+    /** The queue's settings, with this broker's defaults. */
+    QueuePolicy policy(String queue);
+
+    /** A group's value of any setting of queues, or else this broker's. */
+    <T> T setting(String queue, Setting<T> setting);
+}

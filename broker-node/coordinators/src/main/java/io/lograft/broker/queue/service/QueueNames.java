@@ -1,0 +1,37 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.model.ErrorCode;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Tells whether a queue exists, which only the coordinator of the group with its name knows. Safe for use by several
+ * threads.
+ *
+ * @param coordinator finds the broker to ask
+ * @param check answers at that broker, and never exceptionally
+ */
+public record QueueNames(
+        Function<String, CoordinatorLocation> coordinator, Function<String, CompletableFuture<Existence>> check) {
+
+    /** The error is NONE for a queue, UNKNOWN_GROUP for a free name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group. */
+    public record Existence(ErrorCode error, String message) {
+        public static final Existence CONFIRMED = new Existence(ErrorCode.NONE, "");
+    }
+
+    /** {@code offsets} is the topic whose leaders coordinate the groups. */
+    public static QueueNames of(GroupCoordination groups, CoordinatorTopic offsets) {
+        return new QueueNames(
+                offsets::locate, queue -> ShareGroups.describe(groups, queue).thenApply(QueueNames::existence));
+    }
+
+    private static Existence existence(GroupReply reply) {
+        return reply instanceof GroupReply.Refused refused
+                ? new Existence(refused.code(), refused.message())
+                : Existence.CONFIRMED;
+    }
+}

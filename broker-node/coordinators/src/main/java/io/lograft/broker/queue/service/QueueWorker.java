@@ -1,0 +1,56 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One session of a queue's member with this broker, for the partitions that the broker leads. Calls take effect in their
+ * order. No future completes exceptionally; they complete on the queue's loop, which must not be blocked. Safe for use
+ * by several threads.
+ */
+public interface QueueWorker {
+
+    /** Hears of leases that ended without a settlement. Called on the queue's loop. */
+    interface Listener {
+        Listener NONE = (partition, offsets) -> {};
+
+        void leasesLost(PartitionId partition, List<OffsetSpan> offsets);
+    }
+
+    /**
+     * Leases records. Completes as soon as a partition gives records or an error, and otherwise with an empty list after
+     * the demand's time. A session has one waiting call, of this method or {@link #awaitWork}: the next ends it empty.
+     */
+    CompletableFuture<List<Acquired>> acquire(Demand demand);
+
+    /**
+     * Leases nothing, and completes with the partitions that have work or an error; {@link #acquire} then tells which.
+     * Only as many workers are told as there are records, and more if those do not come for them.
+     */
+    CompletableFuture<List<PartitionId>> awaitWork(List<PartitionId> partitions, long waitMs);
+
+    /** Ends the waiting call with an empty list. */
+    void stopWaiting();
+
+    /**
+     * Settles or renews records that this member holds, by whichever of its sessions. Completes once that is stored.
+     *
+     * @param settlements in ascending order, without overlaps
+     */
+    CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements);
+
+    /**
+     * Takes up the leases that a former leader gave. A new leader leases nothing in its first second, to leave time for
+     * this. The answer names the offsets that could not be leased.
+     */
+    CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets);
+
+    /** Ends the waiting call, and releases the records that this session holds. Their attempts count. */
+    CompletableFuture<Void> close();
+}

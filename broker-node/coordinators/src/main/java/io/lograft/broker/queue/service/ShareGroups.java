@@ -1,0 +1,93 @@
+package io.lograft.broker.queue.service;
+
+import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupRequest.ChangeShareGroup.Step;
+import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The members of queues, and the changes of a queue that need it to have none. Calls are served at the group's
+ * coordinator, and refused with NOT_COORDINATOR elsewhere. Safe for use by several threads.
+ */
+public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
+
+    /** Creates the group if it is missing, and describes it. */
+    public CompletableFuture<GroupReply> create(String queue) {
+        return change(queue, Step.CREATE);
+    }
+
+    /** Refuses the name of a consumer group. */
+    public CompletableFuture<GroupReply> describe(String queue) {
+        return describe(groups, queue);
+    }
+
+    static CompletableFuture<GroupReply> describe(GroupCoordination groups, String queue) {
+        return ask(groups, new GroupRequest.Describe(queue)).thenApply(reply -> switch (reply) {
+            case GroupReply.Described found
+            when found.description().kind() != GroupKind.SHARE -> GroupReply.Refused.noShareGroup(queue);
+            case GroupReply.Refused refused
+            when refused.code() == ErrorCode.UNKNOWN_GROUP ->
+                new GroupReply.Refused(ErrorCode.UNKNOWN_GROUP, "no queue '" + queue + "'");
+            default -> reply;
+        });
+    }
+
+    /**
+     * Answers as {@link GroupRequest.ShareHeartbeat} says. A native worker asks every leader for work, so it takes no
+     * partition from Kafka's members.
+     */
+    public CompletableFuture<GroupReply> heartbeat(
+            String queue, MemberIdentity member, int epoch, Optional<List<String>> topics, WorkerKind kind) {
+        GroupRequest.ShareLimits limits = new GroupRequest.ShareLimits(
+                queues.setting(queue, SettingTable.SHARE_SESSION),
+                queues.setting(queue, SettingTable.SHARE_HEARTBEAT),
+                queues.setting(queue, SettingTable.SHARE_MEMBERS_MAX));
+        return ask(
+                groups,
+                new GroupRequest.ShareHeartbeat(queue, member, epoch, topics, kind == WorkerKind.NATIVE, limits));
+    }
+
+    /** Makes a change if the queue has no members, and lets none join meanwhile. */
+    public <T> CompletableFuture<T> whileEmpty(
+            String queue, Supplier<CompletableFuture<T>> change, Function<GroupReply.Refused, T> refused) {
+        return change(queue, Step.LOCK).thenCompose(locked -> {
+            if (locked instanceof GroupReply.Refused refusal) {
+                return CompletableFuture.completedFuture(refused.apply(refusal));
+            }
+            // The unlocking fails only if the group is deleted or has moved, and the lock has ended with it then.
+            return change.get()
+                    .thenCompose(outcome -> change(queue, Step.UNLOCK).thenApply(unlocked -> outcome));
+        });
+    }
+
+    /** Deletes the queue's state and then its group, so that a deletion that fails can be repeated. */
+    public CompletableFuture<GroupReply> delete(String queue) {
+        return whileEmpty(
+                queue,
+                () -> queues.delete(queue, Optional.empty())
+                        .thenCompose(state -> state.error() == ErrorCode.NONE
+                                ? change(queue, Step.DELETE)
+                                : CompletableFuture.<GroupReply>completedFuture(
+                                        new GroupReply.Refused(state.error(), state.message()))),
+                refusal -> refusal);
+    }
+
+    private CompletableFuture<GroupReply> change(String queue, Step step) {
+        return ask(groups, new GroupRequest.ChangeShareGroup(queue, step));
+    }
+
+    /** No request of a share group waits, so the end of its connection does not matter. */
+    private static CompletableFuture<GroupReply> ask(GroupCoordination groups, GroupRequest request) {
+        return groups.handle(request, new CompletableFuture<>());
+    }
+}

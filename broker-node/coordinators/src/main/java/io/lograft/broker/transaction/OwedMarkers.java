@@ -1,0 +1,51 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionDecision;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The markers that one transactional id owes. Each participant gets its markers one at a time and in order: a later
+ * marker that overtook an earlier one would end the earlier transaction with the wrong outcome. Owned by: the shard's
+ * loop.
+ */
+final class OwedMarkers {
+    private final Map<Participant, Deque<TransactionDecision>> queues = new LinkedHashMap<>();
+
+    /** Returns true if the marker is the participant's next one, and so is to be sent now. */
+    boolean add(Participant participant, TransactionDecision decision) {
+        Deque<TransactionDecision> queue = queues.computeIfAbsent(participant, absent -> new ArrayDeque<>(2));
+        queue.addLast(decision);
+        return queue.size() == 1;
+    }
+
+    /** Returns false if that marker was not awaited. */
+    boolean written(Participant participant, TransactionDecision decision) {
+        if (next(participant).filter(decision::equals).isEmpty()) {
+            return false;
+        }
+        Deque<TransactionDecision> queue = queues.get(participant);
+        queue.removeFirst();
+        if (queue.isEmpty()) {
+            queues.remove(participant);
+        }
+        return true;
+    }
+
+    Optional<TransactionDecision> next(Participant participant) {
+        return Optional.ofNullable(queues.get(participant)).map(Deque::getFirst);
+    }
+
+    boolean has(TransactionDecision decision, Participant participant) {
+        return queues.containsKey(participant) && queues.get(participant).contains(decision);
+    }
+
+    Set<Participant> participants() {
+        return queues.keySet();
+    }
+}

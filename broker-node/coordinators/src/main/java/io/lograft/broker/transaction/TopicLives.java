@@ -1,0 +1,55 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Tells a coordinator which topics were deleted or restored under an open transaction. Records of an open transaction
+ * are never uploaded, so a restored topic lacks them all, and the transaction must not commit elsewhere.
+ */
+public interface TopicLives {
+    /**
+     * A topic that exists, or that can be restored.
+     *
+     * @param restoredEpoch differs after each restore; 0 before the first
+     */
+    record Life(String name, boolean isDeleted, int restoredEpoch) {}
+
+    /** Empty for a topic that is gone for good. Nothing will ever show that it lacks records. */
+    Optional<Life> find(TopicId topic);
+
+    /** The epochs to store for a transaction that gets more participants. A topic keeps that of its first one. */
+    default SortedMap<TopicId, Integer> joining(TransactionalIdImage.Open open, Collection<Participant> added) {
+        SortedMap<TopicId, Integer> epochs = new TreeMap<>(open.restoredEpochs());
+        topicsOf(added)
+                .forEach(topic -> find(topic)
+                        .filter(life -> life.restoredEpoch() > 0
+                                && topicsOf(open.participants()).noneMatch(topic::equals))
+                        .ifPresent(life -> epochs.put(topic, life.restoredEpoch())));
+        return epochs;
+    }
+
+    /** The name of a topic that has lost its records of this transaction, and is back or may come back. */
+    default Optional<String> lostBy(TransactionalIdImage.Open open) {
+        return topicsOf(open.participants())
+                .flatMap(topic -> find(topic)
+                        .filter(life -> life.isDeleted()
+                                || life.restoredEpoch() > open.restoredEpochs().getOrDefault(topic, 0))
+                        .stream())
+                .map(Life::name)
+                .findFirst();
+    }
+
+    private static Stream<TopicId> topicsOf(Collection<Participant> participants) {
+        return participants.stream()
+                .flatMap(participant -> participant instanceof Participant.Partition partition
+                        ? Stream.of(partition.id().topic())
+                        : Stream.empty())
+                .distinct();
+    }
+}

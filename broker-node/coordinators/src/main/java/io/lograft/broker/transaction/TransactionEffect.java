@@ -1,0 +1,34 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.model.TopicId;
+import java.util.Set;
+
+/** The actions that a shard asks for, in order. */
+public sealed interface TransactionEffect {
+
+    /** Append the record. The shard has applied it already. */
+    record Append(TransactionRecord record) implements TransactionEffect {}
+
+    /** Answer the request once everything that was appended before is committed. Each request is answered once. */
+    record Reply(long requestId, TransactionReply reply) implements TransactionEffect {}
+
+    /**
+     * Once everything that was appended before is committed, send the marker until the participant has committed it.
+     * Then call {@link TransactionShard#markerWritten}.
+     *
+     * @param outputs for a group: the topics that the transaction wrote to. After a failover of the coordinator, those
+     *     whose markers are known to be written are missing
+     */
+    record WriteMarker(Participant participant, TransactionDecision decision, Set<TopicId> outputs)
+            implements TransactionEffect {
+        public WriteMarker(Participant participant, TransactionDecision decision) {
+            this(participant, decision, Set.of());
+        }
+    }
+
+    /** Once everything that was appended before is committed, count a transaction that has ended. */
+    record Count(TransactionEnding ending) implements TransactionEffect {}
+}

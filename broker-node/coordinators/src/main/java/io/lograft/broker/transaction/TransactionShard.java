@@ -1,0 +1,201 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionReply.Refused;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * All transactional ids of one partition of {@code __transaction_state}, at its leader. First every record of the
+ * partition is {@linkplain #replay replayed}, then {@link #loaded} is called once, and from then on requests are
+ * decided. A decision counts at once; the shell answers and sends markers only when it is committed, and throws the
+ * shard away if it cannot be.
+ *
+ * <pre>
+ *   idle ──add──▶ open ──commit, abort, timeout, Init──▶ idle, and markers are owed ──all written──▶ idle
+ * </pre>
+ *
+ * <p>The next transaction may begin while markers are owed. Owned by: the shard's loop.
+ */
+public final class TransactionShard {
+    /** After loading, an open transaction has at least this long: its producer could not end it meanwhile. */
+    static final long GRACE_MS = 10_000;
+
+    /** An id that could not expire when it was due is looked at again after this time. */
+    private static final long EXPIRY_RETRY_MS = 5_000;
+
+    /** Requests get their turn between two ticks, however many ids expire at once. */
+    private static final int DUE_IN_A_TICK_MAX = 1_000;
+
+    /** Requests get their turn between two slices of a listing. */
+    private static final int IDS_IN_A_SLICE = 200;
+
+    private final TransactionSettings settings;
+    private final long idBytesMax;
+    private final TopicLives topics;
+    private final TransactionalIds ids = new TransactionalIds();
+
+    /** The time of one call. */
+    public record Clocks(long nowMs, long wallMs, boolean isWallSound) {}
+
+    /** New ids are refused while the known ones take {@code idBytesMax} of memory. Loading takes all ids. */
+    public TransactionShard(TransactionSettings settings, long idBytesMax, TopicLives topics) {
+        this.topics = topics;
+        this.idBytesMax = idBytesMax;
+        this.settings = settings;
+    }
+
+    /** Takes over a record of the partition. */
+    public void replay(TransactionRecord record) {
+        record.image()
+                .ifPresentOrElse(
+                        image -> ids.put(record.transactionalId(), image), () -> ids.remove(record.transactionalId()));
+    }
+
+    /** All was replayed: the markers that are owed go again, and the deadlines start. */
+    public void loaded(Clocks now, List<TransactionEffect> effects) {
+        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
+        for (TransactionalId id : ids.all()) {
+            TransactionalIdImage image = id.stored();
+            image.ended().forEach(ended -> id.owe(ended, effects));
+            long leftMs = image.open()
+                    .map(open -> Math.max(GRACE_MS, left(image.timeoutMs(), open.startedAtMs(), now)))
+                    .orElseGet(() -> left(settings.idExpirationMs(), image.updatedAtMs(), now));
+            id.setDeadline(turn.after(leftMs));
+            ids.reschedule(id);
+        }
+    }
+
+    /** What is left of a span. All of it, if the wall clock cannot be trusted. */
+    private static long left(long spanMs, long sinceMs, Clocks now) {
+        return now.isWallSound() ? spanMs - Math.clamp(now.wallMs() - sinceMs, 0, spanMs) : spanMs;
+    }
+
+    /** Decides about a request. */
+    public void handle(long requestId, TransactionRequest request, Clocks now, List<TransactionEffect> effects) {
+        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
+        switch (request) {
+            case TransactionRequest.Resolve resolve ->
+                ParticipantRequests.resolve(
+                        requestId, resolve, ids.ofProducer(resolve.producer().producerId()), turn);
+            case TransactionRequest.Init init ->
+                TransactionRequest.checkId(init.transactionalId())
+                        .or(() -> checkTimeout(init.timeoutMs()))
+                        .or(() -> checkRoom(init.transactionalId()))
+                        .ifPresentOrElse(
+                                refused -> turn.reply(requestId, refused),
+                                () -> ProducerRequests.init(requestId, init, ids.named(init.transactionalId()), turn));
+            case TransactionRequest.Add add ->
+                withId(requestId, add, turn, id -> ParticipantRequests.add(requestId, add, id, turn));
+            case TransactionRequest.Admit admit ->
+                withId(requestId, admit, turn, id -> ParticipantRequests.admit(requestId, admit, id, turn));
+            case TransactionRequest.End end ->
+                withId(requestId, end, turn, id -> ProducerRequests.end(requestId, end, id, turn));
+            case TransactionRequest.Describe describe ->
+                withId(requestId, describe, turn, id -> turn.reply(requestId, described(id)));
+            case TransactionRequest.Abort abort -> withId(requestId, abort, turn, id -> abort(requestId, id, turn));
+        }
+    }
+
+    private Optional<Refused> checkTimeout(int timeoutMs) {
+        return timeoutMs > 0 && timeoutMs <= settings.timeoutMsMax()
+                ? Optional.empty()
+                : Optional.of(new Refused(
+                        ErrorCode.INVALID_TRANSACTION_TIMEOUT,
+                        "the transaction timeout is " + timeoutMs + " ms; the broker allows 1 to "
+                                + settings.timeoutMsMax() + " ms (transaction.max.timeout.ms)"));
+    }
+
+    private Optional<Refused> checkRoom(String transactionalId) {
+        return ids.sizeBytes() < idBytesMax || ids.named(transactionalId).isPresent()
+                ? Optional.empty()
+                : Optional.of(new Refused(
+                        ErrorCode.INVALID_REQUEST,
+                        "the coordinator has no memory for another transactional id, as it has "
+                                + ids.all().size()
+                                + "; lower transactional.id.expiration.ms, or give the brokers a larger heap"));
+    }
+
+    private void withId(
+            long requestId, TransactionRequest.ById request, TransactionTurn turn, Consumer<TransactionalId> work) {
+        ids.named(request.transactionalId())
+                .ifPresentOrElse(
+                        work,
+                        () -> turn.replyConfirmed(
+                                requestId,
+                                new Refused(
+                                        ErrorCode.UNKNOWN_TRANSACTIONAL_ID,
+                                        "transactional id '" + request.transactionalId()
+                                                + "' is not known: it was never initialized, or it has expired")));
+    }
+
+    private static TransactionReply described(TransactionalId id) {
+        return new TransactionReply.Described(id.image().overview(id.name));
+    }
+
+    private static void abort(long requestId, TransactionalId id, TransactionTurn turn) {
+        if (id.stored().open().isEmpty()) {
+            turn.replyConfirmed(
+                    requestId,
+                    new Refused(ErrorCode.INVALID_TRANSACTION_STATE, "'" + id.name + "' has no open transaction"));
+            return;
+        }
+        TransactionReply aborted = described(id);
+        turn.forceAbort(id, TransactionEnding.OPERATOR);
+        turn.replyAfterMarkers(requestId, aborted, id, id.owedParticipants());
+    }
+
+    /** A participant has committed a marker, or is gone for good. Reports that come twice or late do no harm. */
+    public void markerWritten(
+            Participant participant, TransactionDecision decision, Clocks now, List<TransactionEffect> effects) {
+        ids.ofProducer(decision.producer().producerId()).ifPresent(id -> {
+            id.markerWritten(participant, decision, now.nowMs(), effects);
+            ids.reschedule(id);
+        });
+    }
+
+    /** When {@link #tick} is due; Long.MAX_VALUE for never. */
+    public long nextDeadlineMs() {
+        return ids.nextDueMs();
+    }
+
+    /** Time has passed: transactions time out, held answers are given up, and ids expire. */
+    public void tick(Clocks now, List<TransactionEffect> effects) {
+        TransactionTurn turn = new TransactionTurn(ids, settings, topics, now, effects);
+        for (int i = 0; i < DUE_IN_A_TICK_MAX && ids.nextDueMs() <= now.nowMs(); i++) {
+            TransactionalId id = ids.mostDue();
+            id.refuseOverdue(now.nowMs(), effects);
+            if (id.isPastDeadline(now.nowMs())) {
+                if (id.stored().open().isPresent()) {
+                    turn.forceAbort(id, TransactionEnding.TIMEOUT);
+                } else if (now.isWallSound() && id.owedParticipants().isEmpty()) {
+                    ids.remove(id.name);
+                    effects.add(new TransactionEffect.Append(new TransactionRecord(id.name, Optional.empty())));
+                    continue;
+                } else {
+                    id.setDeadline(turn.after(EXPIRY_RETRY_MS));
+                }
+            }
+            if (id.isUnsettled(now.nowMs())) {
+                turn.append(id.name, id.image());
+            }
+            ids.reschedule(id);
+        }
+    }
+
+    /** One step of a listing, which looks at the next few ids after this one. The first step is after "". */
+    public TransactionSearch.Slice list(TransactionSearch search, String after) {
+        List<TransactionalId> next = ids.candidates(search, after, IDS_IN_A_SLICE);
+        return new TransactionSearch.Slice(
+                next.stream()
+                        .map(id -> id.image().overview(id.name))
+                        .filter(search::wants)
+                        .toList(),
+                next.size() < IDS_IN_A_SLICE ? Optional.empty() : Optional.of(next.getLast().name));
+    }
+}

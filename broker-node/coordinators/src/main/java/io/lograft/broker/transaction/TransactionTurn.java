@@ -1,0 +1,108 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** One call of a shard: its time, the changes that it makes to ids, and the effects that follow from them. */
+final class TransactionTurn {
+    private final TransactionalIds ids;
+    private final TransactionSettings settings;
+    private final TopicLives topics;
+    private final TransactionShard.Clocks now;
+    private final List<TransactionEffect> effects;
+
+    TransactionTurn(
+            TransactionalIds ids,
+            TransactionSettings settings,
+            TopicLives topics,
+            TransactionShard.Clocks now,
+            List<TransactionEffect> effects) {
+        this.ids = ids;
+        this.settings = settings;
+        this.topics = topics;
+        this.now = now;
+        this.effects = effects;
+    }
+
+    TopicLives topics() {
+        return topics;
+    }
+
+    long wallMs() {
+        return now.wallMs();
+    }
+
+    /** Stores a change. If it ends the open transaction, the markers follow; if it begins one, its timeout starts. */
+    TransactionalId write(String name, TransactionalIdImage changed) {
+        return write(name, changed, TransactionEnding.FENCED);
+    }
+
+    /** {@code ifForced} is the cause if the change aborts the transaction without its producer. */
+    private TransactionalId write(String name, TransactionalIdImage changed, TransactionEnding ifForced) {
+        boolean wasOpen = ids.named(name).flatMap(id -> id.stored().open()).isPresent();
+        TransactionalId id = append(name, changed.updatedAt(now.wallMs()));
+        if (changed.open().isEmpty()) {
+            id.setDeadline(after(settings.idExpirationMs()));
+        } else if (!wasOpen) {
+            id.setDeadline(after(changed.timeoutMs()));
+        }
+        if (wasOpen && changed.open().isEmpty()) {
+            TransactionalIdImage.Ended ended = changed.ended().getLast();
+            id.connection = TransactionRequest.NO_CONNECTION;
+            id.refuseHeldAdmissions(
+                    ProducerRequests.notInTransaction(
+                            name, changed, ended.decision().producer()),
+                    effects);
+            id.owe(ended, effects);
+            TransactionEnding asked =
+                    ended.decision().outcome() == Outcome.COMMIT ? TransactionEnding.COMMIT : TransactionEnding.ABORT;
+            effects.add(new TransactionEffect.Count(ended.isForced() ? ifForced : asked));
+        }
+        ids.reschedule(id);
+        return id;
+    }
+
+    /** Stores an image as it is, without counting that as a use of the id. */
+    TransactionalId append(String name, TransactionalIdImage image) {
+        effects.add(new TransactionEffect.Append(new TransactionRecord(name, Optional.of(image))));
+        return ids.put(name, image);
+    }
+
+    /** Aborts the open transaction without its producer, which may go on once it has aborted too. */
+    void forceAbort(TransactionalId id, TransactionEnding cause) {
+        TransactionalIdImage image = id.image();
+        write(id.name, image.forcingAbort().handedTo(image.producer().next(), Optional.of(image.producer())), cause);
+    }
+
+    /** The monotonic time after a delay, which may be endless. */
+    long after(long delayMs) {
+        long atMs = now.nowMs() + delayMs;
+        return atMs < now.nowMs() ? Long.MAX_VALUE : atMs;
+    }
+
+    void reply(long requestId, TransactionReply reply) {
+        effects.add(new TransactionEffect.Reply(requestId, reply));
+    }
+
+    /** Makes the answers behind it wait for proof that this coordinator has not been deposed. */
+    void barrier() {
+        effects.add(new TransactionEffect.Append(TransactionRecord.BARRIER));
+    }
+
+    /** For a final answer that changes nothing. A deposed coordinator would give it from a state that is out of date. */
+    void replyConfirmed(long requestId, TransactionReply reply) {
+        barrier();
+        reply(requestId, reply);
+    }
+
+    void replyAfterMarkers(
+            long requestId, TransactionReply reply, TransactionalId id, Collection<Participant> awaited) {
+        id.replyAfterMarkers(requestId, reply, awaited, now.nowMs(), effects);
+        ids.reschedule(id);
+    }
+}

@@ -1,0 +1,195 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * One transactional id at its coordinator: its stored image, the markers that are under way, and the answers that wait
+ * for them. Owned by: the shard's loop.
+ */
+final class TransactionalId {
+    /** An answer waits this long for markers. Then the client is told why, and asks again. */
+    static final long HOLD_MS = 5_000;
+
+    /**
+     * The news that markers are written is stored this much later, unless another record has carried it by then.
+     * Storing it at once would make the next transaction's answers wait for one more round of the log.
+     */
+    static final long SETTLE_MS = 1_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private record HeldReply(long requestId, TransactionReply reply, Set<Participant> awaited, long untilMs) {}
+
+    final String name;
+    /** The key of this id in the shard's heap of deadlines. */
+    long dueMs = NEVER;
+    /** The newest connection that has added to the open transaction. */
+    long connection = TransactionRequest.NO_CONNECTION;
+
+    /** When the open transaction times out or, if none is open, when the id may expire. */
+    private long deadlineMs = NEVER;
+
+    private long settleMs = NEVER;
+    private TransactionalIdImage stored;
+    /** Null while nothing is owed: most ids are idle, and there may be millions. */
+    private OwedMarkers owed;
+
+    private List<HeldReply> held = List.of();
+
+    TransactionalId(String name, TransactionalIdImage stored) {
+        this.name = name;
+        this.stored = stored;
+    }
+
+    /** The image in the log, which may list markers that have been written since. */
+    TransactionalIdImage stored() {
+        return stored;
+    }
+
+    /** The image with only those markers that are still owed. */
+    TransactionalIdImage image() {
+        return settleMs == NEVER
+                ? stored
+                : stored.owingOnly((decision, participant) -> owed != null && owed.has(decision, participant));
+    }
+
+    void store(TransactionalIdImage image) {
+        stored = image;
+        settleMs = NEVER;
+    }
+
+    void setDeadline(long atMs) {
+        deadlineMs = atMs;
+    }
+
+    boolean isPastDeadline(long nowMs) {
+        return deadlineMs <= nowMs;
+    }
+
+    boolean isUnsettled(long nowMs) {
+        return settleMs <= nowMs;
+    }
+
+    long nextDueMs() {
+        return Math.min(
+                Math.min(deadlineMs, settleMs),
+                held.isEmpty() ? NEVER : held.getFirst().untilMs());
+    }
+
+    Set<Participant> owedParticipants() {
+        return owed == null ? Set.of() : owed.participants();
+    }
+
+    /** Sends the markers of an ended transaction. */
+    void owe(TransactionalIdImage.Ended ended, List<TransactionEffect> effects) {
+        for (Participant participant : ended.owed()) {
+            if (owed == null) {
+                owed = new OwedMarkers();
+            }
+            if (owed.add(participant, ended.decision())) {
+                effects.add(marker(participant, ended.decision(), List.of(ended)));
+            }
+        }
+    }
+
+    private static TransactionEffect marker(
+            Participant participant, TransactionDecision decision, List<TransactionalIdImage.Ended> known) {
+        Set<TopicId> outputs = new TreeSet<>();
+        for (TransactionalIdImage.Ended ended : known) {
+            if (participant instanceof Participant.Group && ended.decision().equals(decision)) {
+                for (Participant other : ended.owed()) {
+                    if (other instanceof Participant.Partition(PartitionId id)) {
+                        outputs.add(id.topic());
+                    }
+                }
+            }
+        }
+        return new TransactionEffect.WriteMarker(participant, decision, outputs);
+    }
+
+    void markerWritten(
+            Participant participant, TransactionDecision decision, long nowMs, List<TransactionEffect> effects) {
+        if (owed == null || !owed.written(participant, decision)) {
+            return;
+        }
+        settleMs = Math.min(settleMs, nowMs + SETTLE_MS);
+        Optional<TransactionDecision> next = owed.next(participant);
+        if (next.isPresent()) {
+            effects.add(marker(participant, next.get(), stored.ended()));
+            return;
+        }
+        if (owed.participants().isEmpty()) {
+            owed = null;
+        }
+        held.forEach(one -> one.awaited().remove(participant));
+        release(one -> one.awaited().isEmpty(), HeldReply::reply, effects);
+    }
+
+    /** Answers once these participants are owed no marker. */
+    void replyAfterMarkers(
+            long requestId,
+            TransactionReply reply,
+            Collection<Participant> participants,
+            long nowMs,
+            List<TransactionEffect> effects) {
+        Set<Participant> awaited = new LinkedHashSet<>(participants);
+        awaited.retainAll(owedParticipants());
+        if (awaited.isEmpty()) {
+            effects.add(new TransactionEffect.Reply(requestId, reply));
+            return;
+        }
+        if (held.isEmpty()) {
+            held = new ArrayList<>();
+        }
+        held.add(new HeldReply(requestId, reply, awaited, nowMs + HOLD_MS));
+    }
+
+    /** The open transaction has ended, so nothing more may be admitted to it. */
+    void refuseHeldAdmissions(TransactionReply.Refused refusal, List<TransactionEffect> effects) {
+        release(one -> one.reply() instanceof TransactionReply.Admitted, one -> refusal, effects);
+    }
+
+    void refuseOverdue(long nowMs, List<TransactionEffect> effects) {
+        release(
+                one -> one.untilMs() <= nowMs,
+                one -> stillOwed(one.awaited().iterator().next()),
+                effects);
+    }
+
+    TransactionReply.Refused stillOwed(Participant participant) {
+        return new TransactionReply.Refused(
+                ErrorCode.BUSY,
+                "an earlier transaction of '" + name + "' is still ending: " + participant
+                        + " has not stored its marker yet");
+    }
+
+    private void release(
+            Predicate<HeldReply> isDue, Function<HeldReply, TransactionReply> reply, List<TransactionEffect> effects) {
+        for (Iterator<HeldReply> all = held.iterator(); all.hasNext(); ) {
+            HeldReply one = all.next();
+            if (isDue.test(one)) {
+                all.remove();
+                effects.add(new TransactionEffect.Reply(one.requestId(), reply.apply(one)));
+            }
+        }
+        if (held.isEmpty()) {
+            held = List.of();
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.lograft.broker.transaction;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionOverview.State;
+import io.lograft.model.TopicId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * All that the coordinator stores for one transactional id. Immutable.
+ *
+ * @param producer the only id and epoch that may write now
+ * @param predecessor the id and epoch before those, if their holder may learn the present ones. That is so unless a new
+ *     producer has fenced it
+ * @param number of the newest transaction of the producer id, 0 before the first
+ * @param ended the newest ended transaction, and before it the older ones that still owe markers
+ * @param updatedAtMs by the wall clock
+ */
+public record TransactionalIdImage(
+        ProducerEpoch producer,
+        Optional<ProducerEpoch> predecessor,
+        int timeoutMs,
+        int number,
+        Optional<Open> open,
+        List<Ended> ended,
+        long updatedAtMs) {
+
+    public TransactionalIdImage {
+        ended = List.copyOf(ended);
+    }
+
+    /**
+     * The transaction that runs now. It has the image's producer and number.
+     *
+     * @param restoredEpochs of those of its topics that had been restored before they joined it; see {@link TopicLives}
+     */
+    public record Open(long startedAtMs, List<Participant> participants, SortedMap<TopicId, Integer> restoredEpochs) {
+        public Open {
+            participants = List.copyOf(participants);
+            restoredEpochs = restoredEpochs.isEmpty()
+                    ? Collections.emptySortedMap()
+                    : Collections.unmodifiableSortedMap(new TreeMap<>(restoredEpochs));
+        }
+
+        public Open(long startedAtMs, List<Participant> participants) {
+            this(startedAtMs, participants, Collections.emptySortedMap());
+        }
+    }
+
+    /**
+     * A transaction whose outcome is decided.
+     *
+     * @param isFirstOfEpoch no earlier transaction had its producer id and epoch
+     * @param isForced the coordinator aborted it, and its producer did not ask for that
+     * @param owed the participants whose marker is not known to be committed
+     */
+    public record Ended(
+            TransactionDecision decision,
+            long startedAtMs,
+            boolean isFirstOfEpoch,
+            boolean isForced,
+            List<Participant> owed) {
+        public Ended {
+            owed = List.copyOf(owed);
+        }
+
+        boolean isOf(ProducerEpoch producer, Outcome outcome) {
+            return decision.producer().equals(producer) && decision.outcome() == outcome;
+        }
+    }
+
+    static TransactionalIdImage first(long producerId, int timeoutMs) {
+        return new TransactionalIdImage(
+                new ProducerEpoch(producerId, (short) 0),
+                Optional.empty(),
+                timeoutMs,
+                0,
+                Optional.empty(),
+                List.of(),
+                0);
+    }
+
+    Optional<Ended> lastEnded() {
+        return ended.isEmpty() ? Optional.empty() : Optional.of(ended.getLast());
+    }
+
+    /** The number of the newest ended transaction of the present producer id, 0 for none. */
+    int endedNumber() {
+        return open.isPresent() ? number - 1 : number;
+    }
+
+    boolean isCurrent(ProducerEpoch asking) {
+        return producer.equals(asking) && !producer.isExhausted();
+    }
+
+    boolean isPredecessor(ProducerEpoch asking) {
+        return predecessor.filter(asking::equals).isPresent();
+    }
+
+    /** Every producer id that a participant may still ask about. */
+    Stream<Long> producerIds() {
+        return Stream.concat(
+                        Stream.of(producer),
+                        ended.stream().map(one -> one.decision().producer()))
+                .map(ProducerEpoch::producerId);
+    }
+
+    /** Adds participants to the open transaction, or begins the next one with them. */
+    TransactionalIdImage adding(Collection<Participant> added, long wallMs, TopicLives topics) {
+        Open before = open.orElseGet(() -> new Open(wallMs, List.of()));
+        Set<Participant> all = new LinkedHashSet<>(before.participants());
+        all.addAll(added);
+        Open grown = new Open(before.startedAtMs(), List.copyOf(all), topics.joining(before, added));
+        return new TransactionalIdImage(
+                producer, predecessor, timeoutMs, endedNumber() + 1, Optional.of(grown), ended, updatedAtMs);
+    }
+
+    /** Ends the open transaction, as its producer asks. */
+    TransactionalIdImage ending(Outcome outcome, TransactionFlow flow) {
+        return ending(outcome, flow == TransactionFlow.V2 ? producer.next() : producer, false);
+    }
+
+    /** Aborts the open transaction, if there is one, with markers that fence its epoch. */
+    TransactionalIdImage forcingAbort() {
+        return open.isPresent() ? ending(Outcome.ABORT, producer.next(), true) : this;
+    }
+
+    private TransactionalIdImage ending(Outcome outcome, ProducerEpoch ofMarker, boolean isForced) {
+        Open ending = open.orElseThrow();
+        boolean isFirstOfEpoch = lastEnded()
+                .filter(last -> last.decision().producer().equals(producer))
+                .isEmpty();
+        List<Ended> kept = new ArrayList<>(ended);
+        kept.removeIf(older -> older.owed().isEmpty());
+        kept.add(new Ended(
+                new TransactionDecision(producer, ofMarker.epoch(), number, outcome),
+                ending.startedAtMs(),
+                isFirstOfEpoch,
+                isForced,
+                ending.participants()));
+        return new TransactionalIdImage(producer, predecessor, timeoutMs, number, Optional.empty(), kept, updatedAtMs);
+    }
+
+    /** Lets another epoch or producer id write. No transaction is open. */
+    TransactionalIdImage handedTo(ProducerEpoch successor, Optional<ProducerEpoch> whoMayKnow) {
+        int counted = successor.producerId() == producer.producerId() ? number : 0;
+        return new TransactionalIdImage(successor, whoMayKnow, timeoutMs, counted, open, ended, updatedAtMs);
+    }
+
+    TransactionalIdImage withTimeout(int newTimeoutMs) {
+        return new TransactionalIdImage(producer, predecessor, newTimeoutMs, number, open, ended, updatedAtMs);
+    }
+
+    TransactionalIdImage updatedAt(long wallMs) {
+        return new TransactionalIdImage(producer, predecessor, timeoutMs, number, open, ended, wallMs);
+    }
+
+    /** Keeps only those participants of each ended transaction that are still owed its marker. */
+    TransactionalIdImage owingOnly(BiPredicate<TransactionDecision, Participant> isOwed) {
+        List<Ended> kept = new ArrayList<>();
+        for (Ended one : ended) {
+            List<Participant> owed = one.owed().stream()
+                    .filter(participant -> isOwed.test(one.decision(), participant))
+                    .toList();
+            if (!owed.isEmpty() || one.equals(ended.getLast())) {
+                kept.add(new Ended(one.decision(), one.startedAtMs(), one.isFirstOfEpoch(), one.isForced(), owed));
+            }
+        }
+        return new TransactionalIdImage(producer, predecessor, timeoutMs, number, open, kept, updatedAtMs);
+    }
+
+    TransactionOverview overview(String transactionalId) {
+        State state = State.EMPTY;
+        long startedAtMs = -1;
+        List<Participant> participants =
+                ended.stream().flatMap(each -> each.owed().stream()).distinct().toList();
+        if (open.isPresent()) {
+            state = State.ONGOING;
+            startedAtMs = open.get().startedAtMs();
+            participants = open.get().participants();
+        } else if (!ended.isEmpty()) {
+            Ended last = ended.getLast();
+            boolean isCommit = last.decision().outcome() == Outcome.COMMIT;
+            ProducerEpoch ender = last.decision().producer();
+            if (!participants.isEmpty()) {
+                state = isCommit ? State.PREPARE_COMMIT : State.PREPARE_ABORT;
+                startedAtMs = ended.getFirst().startedAtMs();
+            } else if (producer.equals(ender) || isPredecessor(ender)) {
+                state = isCommit ? State.COMPLETE_COMMIT : State.COMPLETE_ABORT;
+            }
+        }
+        return new TransactionOverview(
+                transactionalId, producer, state, timeoutMs, startedAtMs, updatedAtMs, participants);
+    }
+}

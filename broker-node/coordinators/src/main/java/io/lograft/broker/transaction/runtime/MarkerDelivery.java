@@ -1,0 +1,108 @@
+package io.lograft.broker.transaction.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.transaction.TransactionEffect;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.PeerQuestion;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends each marker until its participant has committed it, or no longer exists. Safe for use by several threads.
+ */
+final class MarkerDelivery implements TransactionCore.Markers {
+    private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
+    private static final long PAUSE_MS_MIN = 5;
+    private static final long PAUSE_MS_MAX = 500;
+
+    /** After about ten seconds of attempts, the operator is told once. */
+    private static final int ATTEMPTS_TO_WARN = 25;
+
+    private final TransactionPeers peers;
+    private final EventLoop loop;
+    private final TransactionCoordinators.Cluster cluster;
+
+    private record Parcel(TransactionEffect.WriteMarker marker, BooleanSupplier isWanted, Runnable written) {}
+
+    MarkerDelivery(TransactionPeers peers, EventLoop loop, TransactionCoordinators.Cluster cluster) {
+        this.peers = peers;
+        this.loop = loop;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public void deliver(TransactionEffect.WriteMarker marker, BooleanSupplier isWanted, Runnable written) {
+        attempt(new Parcel(marker, isWanted, written), 0);
+    }
+
+    private void attempt(Parcel parcel, int failures) {
+        if (!parcel.isWanted().getAsBoolean()) {
+            return;
+        }
+        var unused = send(parcel.marker()).thenAccept(reply -> {
+            if (reply instanceof TransactionReply.Refused refused) {
+                retry(parcel, failures + 1, refused);
+            } else {
+                parcel.written().run();
+            }
+        });
+    }
+
+    private void retry(Parcel parcel, int failures, TransactionReply.Refused refused) {
+        if (failures == ATTEMPTS_TO_WARN) {
+            LOG.warn(
+                    "the transaction of {} cannot end at {} yet, and is tried further: {}: {}",
+                    parcel.marker().decision().producer(),
+                    parcel.marker().participant(),
+                    refused.code(),
+                    refused.message());
+        }
+        long pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN << Math.min(failures - 1, Byte.SIZE));
+        loop.schedule(pauseMs, () -> attempt(parcel, failures));
+    }
+
+    private CompletableFuture<TransactionReply> send(TransactionEffect.WriteMarker marker) {
+        PeerQuestion question = PeerMessages.question(marker);
+        return switch (marker.participant()) {
+            case Participant.Partition(PartitionId id) ->
+                cluster.image().get().partition(id).isPresent()
+                        ? peers.ask(question, () -> leaderOf(id))
+                        : confirmDeleted(id);
+            // A producer may add a group before any client has made the cluster create the groups' topic.
+            case Participant.Group(String groupId) ->
+                cluster.groupTopic()
+                        .find(groupId)
+                        .thenCompose(found ->
+                                peers.ask(question, () -> cluster.groupTopic().locate(groupId)));
+        };
+    }
+
+    /** A new coordinator's metadata may be older than the topic. A topic that is created again has another id. */
+    private CompletableFuture<TransactionReply> confirmDeleted(PartitionId id) {
+        return cluster.barrier()
+                .get()
+                .handle((passed, failure) ->
+                        failure == null && cluster.image().get().partition(id).isEmpty()
+                                ? new TransactionReply.Written()
+                                : new TransactionReply.Refused(
+                                        ErrorCode.UNKNOWN_TOPIC, "it is not certain yet that " + id + " was deleted"));
+    }
+
+    private CoordinatorLocation leaderOf(PartitionId id) {
+        return cluster.image()
+                .get()
+                .partition(id)
+                .filter(PartitionImage::hasLeader)
+                .<CoordinatorLocation>map(partition -> new CoordinatorLocation.Found(new BrokerId(partition.leader())))
+                .orElseGet(
+                        () -> new CoordinatorLocation.Missing(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"));
+    }
+}

@@ -1,0 +1,118 @@
+package io.lograft.broker.transaction.runtime;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.PeerQuestion;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Hands the questions that reach this broker to its coordinators, partitions and groups. Safe for use by several
+ * threads.
+ */
+final class PeerAnswers {
+    private final Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators;
+    private final PartitionRegistry partitions;
+    private final GroupCoordinators groups;
+
+    private record Adder(String transactionalId, ProducerEpoch producer) {}
+
+    PeerAnswers(
+            Function<TransactionRequest, CompletableFuture<TransactionReply>> coordinators,
+            PartitionRegistry partitions,
+            GroupCoordinators groups) {
+        this.coordinators = coordinators;
+        this.partitions = partitions;
+        this.groups = groups;
+    }
+
+    /** Answers each question once, with its index, on any thread. */
+    void answer(List<PeerQuestion> questions, BiConsumer<Integer, TransactionReply> answers) {
+        addTogether(questions);
+        for (int i = 0; i < questions.size(); i++) {
+            int index = i;
+            var unused = answer(questions.get(i)).thenAccept(reply -> answers.accept(index, reply));
+        }
+    }
+
+    /**
+     * Adds the partitions of one transaction with one record instead of one each. The answer is not needed: the
+     * questions follow, and each finds its partition added or meets the same refusal.
+     */
+    private void addTogether(List<PeerQuestion> questions) {
+        Map<Adder, List<Participant>> adds = new LinkedHashMap<>();
+        for (PeerQuestion question : questions) {
+            if (question.getAdmit().getAdds()) {
+                TransactionRequest.Admit admit = PeerMessages.admit(question);
+                adds.computeIfAbsent(new Adder(admit.transactionalId(), admit.producer()), absent -> new ArrayList<>())
+                        .add(admit.participant());
+            }
+        }
+        adds.forEach((adder, participants) -> {
+            if (participants.size() > 1) {
+                var unused = coordinators.apply(new TransactionRequest.Add(
+                        adder.transactionalId(), adder.producer(), participants, TransactionRequest.NO_CONNECTION));
+            }
+        });
+    }
+
+    private CompletableFuture<TransactionReply> answer(PeerQuestion question) {
+        return switch (question.getKindCase()) {
+            case ADMIT -> coordinators.apply(PeerMessages.admit(question));
+            case RESOLVE -> coordinators.apply(PeerMessages.resolve(question));
+            case WRITE_MARKER ->
+                writeMarker(
+                        TransactionRecordCodec.participant(question.getParticipant()),
+                        TransactionRecordCodec.decision(question.getWriteMarker()),
+                        PeerMessages.outputs(question));
+            case KIND_NOT_SET ->
+                refusal(ErrorCode.UNSUPPORTED_VERSION, "this broker does not know that kind of question");
+        };
+    }
+
+    private CompletableFuture<TransactionReply> writeMarker(
+            Participant participant, TransactionDecision decision, Set<TopicId> outputs) {
+        return switch (participant) {
+            case Participant.Partition(PartitionId id) ->
+                partitions
+                        .find(id)
+                        .map(partition -> partition.writeMarker(new TransactionalWrite.Marker(decision), decision))
+                        .orElseGet(() -> refusal(ErrorCode.NOT_LEADER, "this broker has no replica of " + id));
+            case Participant.Group(String groupId) -> {
+                ProducerEpoch producer = decision.producer();
+                GroupRequest.EndTransaction end = new GroupRequest.EndTransaction(
+                        groupId,
+                        new GroupTransaction(producer.producerId(), producer.epoch(), decision.number()),
+                        decision.outcome() == Outcome.COMMIT,
+                        outputs);
+                yield groups.handle(end, new CompletableFuture<>())
+                        .thenApply(reply -> reply instanceof GroupReply.Refused refused
+                                ? new TransactionReply.Refused(refused.code(), refused.message())
+                                : new TransactionReply.Written());
+            }
+        };
+    }
+
+    private static CompletableFuture<TransactionReply> refusal(ErrorCode code, String message) {
+        return CompletableFuture.completedFuture(new TransactionReply.Refused(code, message));
+    }
+}

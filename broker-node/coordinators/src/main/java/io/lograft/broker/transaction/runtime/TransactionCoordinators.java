@@ -1,0 +1,179 @@
+package io.lograft.broker.transaction.runtime;
+
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.group.GroupTransaction;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.transaction.TopicLives;
+import io.lograft.broker.transaction.TransactionEnding;
+import io.lograft.broker.transaction.TransactionSearch;
+import io.lograft.broker.transaction.TransactionSettings;
+import io.lograft.broker.transaction.TransactionShard;
+import io.lograft.metadata.command.MetadataRecord.TopicRecord;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * All transaction coordinators of this broker, and its link to those of the others. Safe for use by several threads.
+ */
+public final class TransactionCoordinators {
+    private final Cluster cluster;
+    private final CoordinatorRuntime<TransactionCore, TransactionRequest, TransactionReply> runtime;
+    private final TransactionPeers peers;
+    private final BindableService peerService;
+    private final TransactionListings listings;
+    private final Map<TransactionEnding, Long> endedCounts = new ConcurrentHashMap<>();
+
+    /**
+     * The cluster, as this broker reaches it.
+     *
+     * @param barrier completes once {@code image} is not older than the call
+     * @param topic {@code __transaction_state}
+     * @param groupTopic {@code __consumer_offsets}
+     */
+    public record Cluster(
+            BrokerId self,
+            Supplier<ClusterImage> image,
+            Supplier<CompletableFuture<Void>> barrier,
+            Function<BrokerId, Optional<? extends Channel>> channels,
+            CoordinatorTopic topic,
+            CoordinatorTopic groupTopic) {}
+
+    /**
+     * The parts of this broker.
+     *
+     * @param port by which its partitions ask coordinators
+     * @param isClockSound false while nothing may be forgotten for its age
+     */
+    public record Local(
+            PartitionRegistry partitions,
+            CoordinatorPort port,
+            GroupCoordinators groups,
+            EventLoopGroup loops,
+            BooleanSupplier isClockSound) {}
+
+    /** Makes the coordinators and connects them to partitions and groups. Before the broker has its first replica. */
+    public static TransactionCoordinators attach(Cluster cluster, Local local, TransactionSettings settings) {
+        TransactionCoordinators made = new TransactionCoordinators(cluster, local, settings);
+        local.partitions().watch(made.runtime);
+        local.port().connect(made::ask);
+        local.groups().resolveWith(made::resolvePending);
+        return made;
+    }
+
+    private TransactionCoordinators(Cluster cluster, Local local, TransactionSettings settings) {
+        this.cluster = cluster;
+        EventLoop loop = local.loops().loopFor(0);
+        PeerAnswers answers = new PeerAnswers(this::handle, local.partitions(), local.groups());
+        peers = new TransactionPeers(cluster.self(), loop, cluster.channels(), answers);
+        peerService = new TransactionPeerApi(answers, loop, cluster.image());
+        MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
+        runtime = new CoordinatorRuntime<>(
+                TransactionCore.KIND,
+                (partition, inbox) -> new TransactionCore(
+                        new TransactionShard(settings, idBytesMax(), this::lifeOf), inbox, markers, this::count),
+                local.loops(),
+                local.isClockSound(),
+                cluster.image());
+        listings =
+                new TransactionListings((search, after) -> runtime.collect(core -> List.of(core.list(search, after))));
+    }
+
+    /** One broker may come to lead all partitions, and their ids must then fit in half of its heap. */
+    private long idBytesMax() {
+        return Runtime.getRuntime().maxMemory() / 2 / cluster.topic().partitionCount();
+    }
+
+    private Optional<TopicLives.Life> lifeOf(TopicId id) {
+        ClusterImage image = cluster.image().get();
+        if (image.remote().isRestorable(id)) {
+            TopicRecord deleted = image.remote().deletedTopics().get(id).topic();
+            return Optional.of(new TopicLives.Life(deleted.name(), true, deleted.restoredEpoch()));
+        }
+        return image.topic(id).map(topic -> new TopicLives.Life(topic.name(), false, topic.restoredEpoch()));
+    }
+
+    private void count(TransactionEnding ending) {
+        endedCounts.merge(ending, 1L, Long::sum);
+    }
+
+    /** How many transactions have ended in this way here since the broker started. */
+    public long endedCount(TransactionEnding ending) {
+        return endedCounts.getOrDefault(ending, 0L);
+    }
+
+    /** The gRPC service that other brokers call. */
+    public BindableService peerService() {
+        return peerService;
+    }
+
+    public CoordinatorTopic topic() {
+        return cluster.topic();
+    }
+
+    /** Decides about a request whose id is coordinated here, or refuses it. */
+    public CompletableFuture<TransactionReply> handle(TransactionRequest request) {
+        return runtime.handleAsOfNow(request, new CompletableFuture<>());
+    }
+
+    /** Takes a participant's {@code Admit} or {@code Resolve} to its coordinator, on whichever broker that is. */
+    public CompletableFuture<TransactionReply> ask(TransactionRequest request) {
+        return switch (request) {
+            case TransactionRequest.ById byId ->
+                peers.ask(PeerMessages.question(request), () -> cluster.topic().locate(byId.transactionalId()));
+            // A restored cluster has records of transactions before any producer has made it create the topic.
+            case TransactionRequest.Resolve resolve ->
+                cluster.topic()
+                        .createIfAbsent()
+                        .thenCompose(refusal -> peers.ask(
+                                PeerMessages.question(request), () -> refusal.orElseGet(() -> coordinatorOf(resolve))));
+        };
+    }
+
+    private CoordinatorLocation coordinatorOf(TransactionRequest.Resolve resolve) {
+        return cluster.topic()
+                .leaderOf(TransactionCore.KIND.partitionOf(
+                        resolve, cluster.topic().partitionCount()));
+    }
+
+    /** The group asks again later if this gives no outcome. */
+    private void resolvePending(String groupId, GroupTransaction pending, Consumer<Boolean> ended) {
+        ProducerEpoch producer = new ProducerEpoch(pending.producerId(), (short) pending.producerEpoch());
+        var unused = ask(new TransactionRequest.Resolve(
+                        producer, new Participant.Group(groupId), pending.number() - 1, false))
+                .thenAccept(reply -> {
+                    if (reply instanceof TransactionReply.Orphaned(TransactionDecision decision)) {
+                        ended.accept(decision.outcome() == Outcome.COMMIT);
+                    }
+                });
+    }
+
+    /** See {@link TransactionListings#list}. Also fails as {@link CoordinatorRuntime#collect} does. */
+    public CompletableFuture<List<TransactionOverview>> list(String user, TransactionSearch search) {
+        return listings.list(user, search);
+    }
+}

@@ -1,0 +1,132 @@
+package io.lograft.broker.transaction.runtime;
+
+import io.lograft.broker.coordinator.CoordinatorKind;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.coordinator.ShardCore;
+import io.lograft.broker.coordinator.ShardInbox;
+import io.lograft.broker.coordinator.ShardRecord;
+import io.lograft.broker.coordinator.ShardTurn;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.participant.TransactionalProducerIds;
+import io.lograft.broker.transaction.TransactionEffect;
+import io.lograft.broker.transaction.TransactionEnding;
+import io.lograft.broker.transaction.TransactionRecord;
+import io.lograft.broker.transaction.TransactionSearch;
+import io.lograft.broker.transaction.TransactionShard;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** A {@link TransactionShard} with its codec, as the coordinator runtime drives it. Owned by: the shard's loop. */
+public final class TransactionCore implements ShardCore<TransactionRequest, TransactionReply> {
+    /** How the runtime routes and refuses the requests of transactions. */
+    public static final CoordinatorKind<TransactionRequest, TransactionReply> KIND = new CoordinatorKind<>() {
+        @Override
+        public InternalTopic topic() {
+            return InternalTopic.TRANSACTIONS;
+        }
+
+        @Override
+        public int partitionOf(TransactionRequest request, int partitionCount) {
+            return switch (request) {
+                case TransactionRequest.ById byId ->
+                    CoordinatorTopic.partitionOf(byId.transactionalId(), partitionCount);
+                // A restored record may name a partition that only its former cluster had. No coordinator here holds
+                // such a producer id, so any of them can say so.
+                case TransactionRequest.Resolve resolve ->
+                    TransactionalProducerIds.shardOf(resolve.producer().producerId()) % partitionCount;
+            };
+        }
+
+        @Override
+        public TransactionReply refusal(ErrorCode code, String message) {
+            return new TransactionReply.Refused(code, message);
+        }
+
+        // Any request may append, but those that end transactions are always taken.
+        @Override
+        public boolean isBulky(TransactionRequest request) {
+            return !(request instanceof TransactionRequest.End);
+        }
+    };
+
+    /** Delivers markers. */
+    public interface Markers {
+        /** Sends the marker for as long as it is wanted, until the participant has committed it. */
+        void deliver(TransactionEffect.WriteMarker marker, BooleanSupplier isWanted, Runnable written);
+    }
+
+    private final TransactionShard shard;
+    private final ShardInbox<TransactionReply> inbox;
+    private final Markers markers;
+    private final Consumer<TransactionEnding> endings;
+
+    public TransactionCore(
+            TransactionShard shard,
+            ShardInbox<TransactionReply> inbox,
+            Markers markers,
+            Consumer<TransactionEnding> endings) {
+        this.shard = shard;
+        this.inbox = inbox;
+        this.markers = markers;
+        this.endings = endings;
+    }
+
+    @Override
+    public void replay(ShardRecord record) throws IOException {
+        TransactionRecordCodec.decode(record.key(), record.value()).ifPresent(shard::replay);
+    }
+
+    @Override
+    public void loaded(ShardTurn<TransactionReply> turn) {
+        decide(turn, shard::loaded);
+    }
+
+    @Override
+    public void handle(long requestId, TransactionRequest request, ShardTurn<TransactionReply> turn) {
+        decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
+    }
+
+    @Override
+    public void tick(ShardTurn<TransactionReply> turn) {
+        decide(turn, shard::tick);
+    }
+
+    @Override
+    public long nextDeadlineMs() {
+        return shard.nextDeadlineMs();
+    }
+
+    public TransactionSearch.Slice list(TransactionSearch search, String after) {
+        return shard.list(search, after);
+    }
+
+    private void decide(
+            ShardTurn<TransactionReply> turn, BiConsumer<TransactionShard.Clocks, List<TransactionEffect>> call) {
+        List<TransactionEffect> effects = new ArrayList<>();
+        call.accept(new TransactionShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
+        for (TransactionEffect effect : effects) {
+            switch (effect) {
+                case TransactionEffect.Append(TransactionRecord record) ->
+                    turn.append(List.of(
+                            new ShardRecord(TransactionRecordCodec.key(record), TransactionRecordCodec.value(record))));
+                case TransactionEffect.Reply reply -> turn.reply(reply.requestId(), reply.reply());
+                case TransactionEffect.WriteMarker marker ->
+                    turn.whenCommitted(() -> markers.deliver(marker, inbox::isCurrent, () -> written(marker)));
+                case TransactionEffect.Count(TransactionEnding ending) ->
+                    turn.whenCommitted(() -> endings.accept(ending));
+            }
+        }
+    }
+
+    private void written(TransactionEffect.WriteMarker marker) {
+        inbox.post(turn -> decide(
+                turn, (now, effects) -> shard.markerWritten(marker.participant(), marker.decision(), now, effects)));
+    }
+}

@@ -1,0 +1,188 @@
+package io.lograft.broker.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionOverview;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** A coordinator for one transactional id, with a log that commits at once and markers that the test delivers. */
+final class ShardScene {
+    static final String ID = "payments";
+    static final int TIMEOUT_MS = 60_000;
+    static final Participant A = new Participant.Partition(new PartitionId(new TopicId(1, 1), 0));
+    static final Participant B = new Participant.Partition(new PartitionId(new TopicId(1, 1), 1));
+    static final Participant GROUP = new Participant.Group("billing");
+
+    final List<TransactionRecord> log = new ArrayList<>();
+    /** Markers that were sent and are not written yet. */
+    final List<TransactionEffect.WriteMarker> markers = new ArrayList<>();
+
+    final List<TransactionEnding> endings = new ArrayList<>();
+    /** The effects of the last call. */
+    final List<TransactionEffect> effects = new ArrayList<>();
+
+    final Map<TopicId, TopicLives.Life> topics = new HashMap<>();
+
+    TransactionShard shard;
+    long wallMs = 1_700_000_000_000L;
+    boolean isWallSound = true;
+    long idBytesMax = Long.MAX_VALUE;
+
+    private final Map<Long, TransactionReply> replies = new HashMap<>();
+    private long nowMs = 1_000;
+    private long lastRequestId;
+    private long lastProducerId = 100;
+
+    ShardScene() {
+        failOver();
+    }
+
+    /** Starts with an id that is in this state. */
+    ProducerEpoch startAt(int epoch, int number) {
+        ProducerEpoch producer = new ProducerEpoch(++lastProducerId, (short) epoch);
+        log.add(new TransactionRecord(
+                ID,
+                Optional.of(new TransactionalIdImage(
+                        producer, Optional.empty(), TIMEOUT_MS, number, Optional.empty(), List.of(), wallMs))));
+        failOver();
+        return producer;
+    }
+
+    /** Another coordinator loads the log. */
+    void failOver() {
+        markers.clear();
+        shard = new TransactionShard(
+                TransactionSettings.DEFAULT, idBytesMax, topic -> Optional.ofNullable(topics.get(topic)));
+        log.forEach(shard::replay);
+        run(shard::loaded);
+    }
+
+    void pass(long ms) {
+        nowMs += ms;
+        wallMs += ms;
+        while (shard.nextDeadlineMs() <= nowMs) {
+            run(shard::tick);
+        }
+    }
+
+    /** Returns the request's id. */
+    long send(TransactionRequest request) {
+        long id = ++lastRequestId;
+        run((now, out) -> shard.handle(id, request, now, out));
+        return id;
+    }
+
+    /** Null while the request is held. */
+    TransactionReply replyTo(long requestId) {
+        return replies.get(requestId);
+    }
+
+    TransactionReply ask(TransactionRequest request) {
+        return replyTo(send(request));
+    }
+
+    /** Asks again with a fresh producer id if the shard wants one. */
+    long sendRenewing(Function<OptionalLong, TransactionRequest> request) {
+        long id = send(request.apply(OptionalLong.empty()));
+        return replyTo(id) instanceof TransactionReply.NeedsProducerId
+                ? send(request.apply(OptionalLong.of(++lastProducerId)))
+                : id;
+    }
+
+    long sendInit(Optional<ProducerEpoch> present) {
+        return sendRenewing(fresh -> new TransactionRequest.Init(ID, TIMEOUT_MS, present, fresh));
+    }
+
+    /** A new producer starts, and all markers are written meanwhile. */
+    ProducerEpoch init() {
+        long id = sendInit(Optional.empty());
+        writeMarkers();
+        return granted(replyTo(id));
+    }
+
+    TransactionReply reinit(ProducerEpoch present) {
+        return replyTo(sendInit(Optional.of(present)));
+    }
+
+    long sendAdd(ProducerEpoch producer, Participant... participants) {
+        return send(new TransactionRequest.Add(ID, producer, List.of(participants), TransactionRequest.NO_CONNECTION));
+    }
+
+    TransactionReply add(ProducerEpoch producer, Participant... participants) {
+        return replyTo(sendAdd(producer, participants));
+    }
+
+    TransactionReply admit(ProducerEpoch producer, TransactionFlow flow, Participant participant) {
+        return ask(new TransactionRequest.Admit(ID, producer, flow, participant, -1));
+    }
+
+    TransactionReply end(ProducerEpoch producer, Outcome outcome, TransactionFlow flow) {
+        return replyTo(sendRenewing(fresh ->
+                new TransactionRequest.End(ID, producer, outcome, flow, TransactionRequest.NO_CONNECTION, fresh)));
+    }
+
+    TransactionReply resolve(ProducerEpoch producer, Participant participant, int lastMarkerNumber) {
+        return ask(new TransactionRequest.Resolve(producer, participant, lastMarkerNumber, false));
+    }
+
+    TransactionOverview describe() {
+        return ((TransactionReply.Described) ask(new TransactionRequest.Describe(ID))).transaction();
+    }
+
+    void write(TransactionEffect.WriteMarker marker) {
+        markers.remove(marker);
+        run((now, out) -> shard.markerWritten(marker.participant(), marker.decision(), now, out));
+    }
+
+    /** Writes markers until none is owed, and returns them. */
+    List<TransactionEffect.WriteMarker> writeMarkers() {
+        List<TransactionEffect.WriteMarker> written = new ArrayList<>();
+        while (!markers.isEmpty()) {
+            written.add(markers.getFirst());
+            write(markers.getFirst());
+        }
+        return written;
+    }
+
+    private void run(BiConsumer<TransactionShard.Clocks, List<TransactionEffect>> call) {
+        effects.clear();
+        call.accept(new TransactionShard.Clocks(nowMs, wallMs, isWallSound), effects);
+        for (TransactionEffect effect : effects) {
+            switch (effect) {
+                case TransactionEffect.Append append -> log.add(append.record());
+                case TransactionEffect.WriteMarker marker -> markers.add(marker);
+                case TransactionEffect.Count count -> endings.add(count.ending());
+                case TransactionEffect.Reply reply ->
+                    assertThat(replies.put(reply.requestId(), reply.reply()))
+                            .as("an earlier answer")
+                            .isNull();
+            }
+        }
+    }
+
+    static ProducerEpoch granted(TransactionReply reply) {
+        assertThat(reply).isInstanceOf(TransactionReply.Granted.class);
+        return ((TransactionReply.Granted) reply).producer();
+    }
+
+    static ErrorCode code(TransactionReply reply) {
+        assertThat(reply).isInstanceOf(TransactionReply.Refused.class);
+        return ((TransactionReply.Refused) reply).code();
+    }
+}

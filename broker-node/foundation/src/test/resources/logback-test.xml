@@ -1,0 +1,9 @@
+<!-- For the tests of the modules that do not have the broker's own LoggingSetup on their class path. -->
+<configuration>
+  <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0}: %msg%n</pattern></encoder>
+  </appender>
+  <logger name="org.apache.ratis" level="ERROR"/>
+  <root level="WARN"><appender-ref ref="err"/></root>
+</configuration>

@@ -1,0 +1,163 @@
+package io.lograft.broker.report;
+
+import io.lograft.broker.text.TerminalText;
+import io.lograft.client.queue.QueueDescription;
+import io.lograft.model.Amount;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Says why records of a queue are not finished, and what to do about it. Pure. */
+public final class QueueFindings {
+    private static final int RECORDS_MAX = 5;
+
+    /** A record that waits for a worker this long, or that a worker holds this long, is worth a finding. */
+    private static final long LATE_MS = 60_000;
+
+    private final QueueDescription queue;
+    private final long nowMs;
+    private final String name;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private QueueFindings(QueueDescription queue, long nowMs) {
+        this.queue = queue;
+        this.nowMs = nowMs;
+        this.name = TerminalText.shellWord(queue.name());
+    }
+
+    /** First what holds records up now, and then what was lost earlier. */
+    public static List<Finding> of(QueueDescription explained, long nowMs) {
+        QueueFindings all = new QueueFindings(explained, nowMs);
+        all.obstacles();
+        all.stuckRecords();
+        all.workers();
+        all.losses();
+        all.deadLetterTopic();
+        return List.copyOf(all.findings);
+    }
+
+    private void obstacles() {
+        Map<String, List<TopicPartition>> byObstacle = queue.partitions().stream()
+                .filter(progress -> !progress.obstacle().isEmpty())
+                .collect(Collectors.groupingBy(
+                        QueueDescription.Progress::obstacle,
+                        TreeMap::new,
+                        Collectors.mapping(QueueDescription.Progress::partition, Collectors.toList())));
+        byObstacle.forEach((obstacle, partitions) -> findings.add(
+                new Finding("is held up in " + Amount.some(partitions) + ": " + obstacle, "", partitions)));
+    }
+
+    private void stuckRecords() {
+        QueueHoldup.worst(queue).stream()
+                .filter(holdup -> holdup.held().attempts() > 0 || isHeldLong(holdup.held()))
+                .limit(RECORDS_MAX)
+                .forEach(holdup -> findings.add(new Finding(what(holdup), next(holdup), List.of(holdup.partition()))));
+    }
+
+    private boolean isHeldLong(QueueDescription.Held held) {
+        return held.cause().equals("LEASED") && nowMs - held.sinceMs() >= LATE_MS;
+    }
+
+    private String what(QueueHoldup holdup) {
+        QueueDescription.Held held = holdup.held();
+        String place = "offset " + held.offset() + " of " + holdup.partition();
+        String record = held.key()
+                .map(key -> "key " + Json.write(QueueWords.key(key)) + " (" + place + ")")
+                .orElse(place);
+        return (held.behind() > 0
+                        ? "has " + Amount.of(held.behind(), "record") + " behind " + record
+                        : "waits for " + record)
+                + ". "
+                + failures(held)
+                + TerminalText.escapeLine(holdup.stateSentence(nowMs));
+    }
+
+    private static String failures(QueueDescription.Held held) {
+        if (held.attempts() == 0) {
+            return "";
+        }
+        String reason = held.reason().isEmpty() ? "" : " (" + TerminalText.escapeLine(held.reason()) + ")";
+        return Amount.of(held.attempts(), "attempt") + " failed" + reason + ". ";
+    }
+
+    private String next(QueueHoldup holdup) {
+        QueueDescription.Held held = holdup.held();
+        if (isHeldLong(held)) {
+            return "if that worker hangs, stop it, so that its records go to other workers";
+        }
+        return !held.cause().equals("WAITING")
+                ? ""
+                : "fix the cause, then end the pause: lograft queue retry " + name
+                        + held.key()
+                                .flatMap(QueueWords::keyOption)
+                                .map(option -> " " + option)
+                                .orElse("");
+    }
+
+    private void workers() {
+        for (String topic : queue.topics()) {
+            List<QueueDescription.Progress> partitions = queue.partitions().stream()
+                    .filter(progress -> progress.partition().topic().equals(topic) && progress.ready() > 0)
+                    .toList();
+            String ready = Amount.present(QueueJson.sum(partitions, QueueDescription.Progress::ready), "record");
+            boolean isServed =
+                    queue.workers().stream().anyMatch(worker -> worker.topics().contains(topic));
+            if (!isServed && !partitions.isEmpty()) {
+                findings.add(new Finding(
+                        "has no worker for " + topic + ", where " + ready + " ready",
+                        "start one, for example: lograft queue work " + name + " -- COMMAND"));
+            } else if (partitions.stream().anyMatch(QueueFindings::isLate)) {
+                findings.add(new Finding(
+                        "is behind in " + topic + ", where " + ready + " ready",
+                        "add workers, or raise their concurrency"));
+            }
+        }
+    }
+
+    /** The oldest record says something about the workers' speed only if it is not one that has failed. */
+    private static boolean isLate(QueueDescription.Progress progress) {
+        return progress.oldestAgeMs() >= LATE_MS
+                && progress.obstacle().isEmpty()
+                && progress.holdups().stream().noneMatch(held -> held.attempts() > 0);
+    }
+
+    private void losses() {
+        long dead = QueueJson.sum(queue.partitions(), QueueDescription.Progress::dead);
+        if (dead > 0) {
+            findings.add(new Finding(
+                    "has given up on " + Amount.of(dead, "record") + " so far",
+                    QueueWords.deadLetterTopic(queue)
+                            .map(topic -> "read the dead letters in " + topic
+                                    + ", or offer them again: lograft queue redrive " + name)
+                            .orElse("to keep such records from now on: lograft queue alter " + name
+                                    + " --dead-letter TOPIC")));
+        }
+        long expired = QueueJson.sum(queue.partitions(), QueueDescription.Progress::expired);
+        if (expired > 0) {
+            findings.add(new Finding(
+                    "has lost " + Amount.of(expired, "unfinished record") + " to retention or deletion so far",
+                    "raise retention.ms and retention.bytes of its topics, or add workers"));
+        }
+        long unreadable = QueueJson.sum(queue.partitions(), QueueDescription.Progress::unreadableDelays);
+        if (unreadable > 0) {
+            findings.add(new Finding(
+                    "has ignored the delay of " + Amount.of(unreadable, "record")
+                            + ", as lograft-deliver-at is no time",
+                    "let the producer write milliseconds since 1970 into that header, as text"));
+        }
+    }
+
+    private void deadLetterTopic() {
+        QueueWords.deadLetterTopic(queue)
+                .filter(topic -> !queue.deadLetterTopicNeeds().isEmpty())
+                .ifPresent(topic -> findings.add(new Finding(
+                        "has a dead-letter topic, " + topic + ", that keeps less than its topics do",
+                        "lograft topic alter " + topic
+                                + queue.deadLetterTopicNeeds().entrySet().stream()
+                                        .map(setting -> " -c " + setting.getKey() + "=" + setting.getValue())
+                                        .collect(Collectors.joining()))));
+    }
+}

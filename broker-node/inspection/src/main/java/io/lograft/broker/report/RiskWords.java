@@ -1,0 +1,47 @@
+package io.lograft.broker.report;
+
+import io.lograft.broker.text.TerminalText;
+import io.lograft.client.RestoreAdmin;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tells which groups a restore may make skip records, and how to rewind them. Pure. */
+public final class RiskWords {
+    private RiskWords() {}
+
+    /** Two lines for each group. */
+    public static List<String> lines(List<RestoreAdmin.GroupAtRisk> groups) {
+        return groups.stream()
+                .flatMap(group -> Stream.of(
+                        "at risk: " + (group.isQueue() ? "queue " : "group ") + group.name()
+                                + " may skip records whose output is lost, because " + group.reason()
+                                + ". To rewind it:",
+                        "  " + rewindCommand(group)))
+                .toList();
+    }
+
+    public static List<Map<String, Object>> json(List<RestoreAdmin.GroupAtRisk> groups) {
+        return groups.stream()
+                .map(group -> Json.object(
+                        "name", group.name(),
+                        "isQueue", group.isQueue(),
+                        "reason", group.reason(),
+                        "rewindCommand", rewindCommand(group)))
+                .toList();
+    }
+
+    private static String rewindCommand(RestoreAdmin.GroupAtRisk group) {
+        String target = group.rewindTo().isEmpty()
+                ? "--to-earliest"
+                : group.rewindTo().entrySet().stream()
+                        .map(to -> to.getKey().topic() + ":" + to.getKey().partition() + "=" + to.getValue())
+                        .collect(Collectors.joining(",", "--to-offsets ", ""));
+        String verb = group.isQueue() ? "lograft queue reset " : "lograft group reset-offsets ";
+        String name = TerminalText.shellWord(group.name());
+        return group.name().startsWith("-")
+                ? verb + target + " --execute -- " + name
+                : verb + name + " " + target + " --execute";
+    }
+}

@@ -1,0 +1,47 @@
+package io.lograft.broker.log.retention;
+
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.TierConfig;
+import java.util.List;
+
+/**
+ * A leader's log at one moment, with its settings.
+ *
+ * @param stableOffset the last stable offset, below which records may be uploaded
+ * @param segments the oldest first, at least one
+ * @param wantedStartOffset clients wait for the deletion of the records below it
+ * @param isClockSound false if nothing may be deleted for its age
+ */
+public record LocalLog(
+        long startOffset,
+        long stableOffset,
+        long highWatermark,
+        List<RetainedSegment> segments,
+        CompactionCheckpoint compaction,
+        long wantedStartOffset,
+        CleanupConfig cleanup,
+        TierConfig tier,
+        boolean isClockSound) {
+
+    public long sizeBytes() {
+        return segments.stream().mapToLong(RetainedSegment::sizeBytes).sum();
+    }
+
+    /** About how many bytes may be uploaded from an offset on, if the records of a segment are of one size. */
+    public long stableBytesFrom(long offset) {
+        double bytes = 0;
+        for (RetainedSegment segment : segments) {
+            long count = Math.min(segment.nextOffset(), stableOffset) - Math.max(segment.baseOffset(), offset);
+            if (count > 0) {
+                bytes += (double) segment.sizeBytes() * count / (double) (segment.nextOffset() - segment.baseOffset());
+            }
+        }
+        return (long) bytes;
+    }
+
+    /** Compaction has applied every tombstone below this offset, so an upload from now on needs none of them. */
+    public long tombstonesAppliedBelow() {
+        return Math.max(compaction.tombstonesGoneBelow(), compaction.cleanedTo());
+    }
+}

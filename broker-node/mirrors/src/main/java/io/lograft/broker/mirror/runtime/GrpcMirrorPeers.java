@@ -1,0 +1,128 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.CommitOffsetsRequest;
+import io.lograft.proto.v1.CommittedOffset;
+import io.lograft.proto.v1.FetchOffsetsRequest;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.MirrorServiceGrpc;
+import io.lograft.proto.v1.ReportCopiesRequest;
+import io.lograft.proto.v1.ReportCopiesResponse;
+import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.RemoteError;
+import io.lograft.wire.WireBytes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Asks the brokers of this cluster over gRPC. */
+public record GrpcMirrorPeers(GroupCoordination groups, Function<BrokerId, Optional<? extends Channel>> channels)
+        implements MirrorPeers {
+    private static final long REPORT_MS = 2_000;
+    private static final long GROUP_MS = 10_000;
+
+    @Override
+    public CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror) {
+        return call(
+                broker,
+                MirrorServiceGrpc.getReportCopiesMethod(),
+                ReportCopiesRequest.newBuilder().setName(mirror).build(),
+                REPORT_MS);
+    }
+
+    @Override
+    public CompletableFuture<Map<PartitionId, Long>> committed(String group) {
+        FetchOffsetsRequest request =
+                FetchOffsetsRequest.newBuilder().setGroupId(group).build();
+        return callCoordinator(group, GroupServiceGrpc.getFetchOffsetsMethod(), request)
+                .thenApply(answer -> {
+                    Map<PartitionId, Long> offsets = new HashMap<>();
+                    answer.getOffsetsList()
+                            .forEach(offset -> offsets.put(
+                                    new PartitionId(
+                                            TopicId.fromBytes(
+                                                    offset.getTopicId().toByteArray()),
+                                            offset.getPartition()),
+                                    offset.getOffset()));
+                    return offsets;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(String group, Map<PartitionId, SourceCluster.Position> offsets) {
+        CommitOffsetsRequest.Builder commit =
+                CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
+        offsets.forEach((partition, position) -> commit.addOffsets(CommittedOffset.newBuilder()
+                .setTopicId(WireBytes.topicId(partition.topic()))
+                .setPartition(partition.partition())
+                .setOffset(position.offset())
+                // The source's epoch means nothing here. If it were higher, Kafka's consumers would wait for it.
+                .setLeaderEpoch(-1)
+                .setMetadata(position.metadata())));
+        return callCoordinator(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
+                .thenAccept(answer -> {
+                    for (CommittedOffset result : answer.getResultsList()) {
+                        if (result.hasFailure()) {
+                            throw new MirrorException(
+                                    ErrorCodes.fromProto(result.getFailure().getCode()),
+                                    result.getFailure().getMessage());
+                        }
+                    }
+                });
+    }
+
+    private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
+        return groups.find(group).thenCompose(location -> switch (location) {
+            case CoordinatorLocation.Found(BrokerId broker) -> call(broker, method, request, GROUP_MS);
+            case CoordinatorLocation.Missing(ErrorCode code, String message) ->
+                throw new MirrorException(code, message);
+        });
+    }
+
+    private <Q, R> CompletableFuture<R> call(
+            BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        Optional<? extends Channel> channel = channels.apply(broker);
+        if (channel.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new MirrorException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
+        }
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        // The call is this broker's own, also if it follows from the answer to another call.
+        Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
+                channel.get().newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)),
+                request,
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(R value) {
+                        answer.complete(value);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        RemoteError error = GrpcErrors.of(failure);
+                        answer.completeExceptionally(new MirrorException(error.code(), error.message()));
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                }));
+        return answer;
+    }
+}

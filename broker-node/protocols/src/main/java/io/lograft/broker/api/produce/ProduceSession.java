@@ -1,0 +1,301 @@
+package io.lograft.broker.api.produce;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.api.ClusterFacts;
+import io.lograft.broker.api.Failures;
+import io.lograft.broker.concurrent.FairRoom;
+import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.transport.Flushable;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.transport.Callers;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ProduceBatch;
+import io.lograft.proto.v1.ProduceRequest;
+import io.lograft.proto.v1.ProduceResponse;
+import io.lograft.proto.v1.ProduceResult;
+import io.lograft.record.SentSequences;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One produce stream. Requests come on a network thread; results come from other threads, are collected under a lock
+ * and sent once per loop batch. No more is read from the stream while a request waits for its turn in the {@link
+ * ProduceBacklog}, while too many bytes wait for their answer, or while the client does not read the answers.
+ */
+final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProduceSession.class);
+
+    private final ServerCallStreamObserver<ProduceResponse> observer;
+    private final ClusterFacts facts;
+    private final ProduceLimits limits;
+    private final ProduceBacklog backlog;
+    private final ProduceIntake intake;
+    private final Optional<Caller> caller = Callers.current();
+    /** Serves the requests that had to wait. */
+    private final Executor later;
+
+    @GuardedBy("this")
+    private ProduceResponse.Builder collected = ProduceResponse.newBuilder();
+
+    @GuardedBy("this")
+    private long inFlightBytes;
+
+    @GuardedBy("this")
+    private boolean isReadingPaused;
+
+    @GuardedBy("this")
+    private int inFlightBatches;
+
+    @GuardedBy("this")
+    private boolean hasClientEnded;
+
+    @GuardedBy("this")
+    private boolean isClosed;
+
+    ProduceSession(
+            ServerCallStreamObserver<ProduceResponse> observer, ProduceServiceApi.Environment environment, int number) {
+        this.observer = observer;
+        this.facts = environment.facts();
+        this.limits = environment.limits();
+        this.backlog = environment.backlog();
+        this.intake = new ProduceIntake(environment.intake(), number, this);
+        this.later = environment.intake().codecs().loopFor(number);
+        observer.disableAutoRequest();
+        observer.setOnReadyHandler(this::resume);
+        observer.setOnCancelHandler(this::closed);
+        observer.request(1);
+    }
+
+    @Override
+    public void onNext(ProduceRequest request) {
+        List<ProduceBatch> batches = request.getBatchesList();
+        long bytes = 0;
+        for (ProduceBatch batch : batches) {
+            bytes += batch.getRecords().size();
+        }
+        backlog.enter(bytes, started(batches.size(), bytes), new ProduceBacklog.Request() {
+            @Override
+            public void admitted(FairRoom room) {
+                batches.forEach(batch -> accept(batch, room));
+                served();
+            }
+
+            @Override
+            public void admittedLater(FairRoom room) {
+                later.execute(() -> {
+                    batches.forEach(batch -> acceptUnlessGivenUp(batch, room));
+                    served();
+                });
+            }
+
+            @Override
+            public void refused() {
+                batches.forEach(ProduceSession.this::refuse);
+                served();
+            }
+        });
+    }
+
+    private void served() {
+        flush();
+        resumeOrPause();
+    }
+
+    /** The client of a broken stream sends its batches again, and these copies would land behind its newer ones. */
+    private void acceptUnlessGivenUp(ProduceBatch request, FairRoom room) {
+        if (isClosed() && acks(request) != RequiredAcks.NONE) {
+            room.release(request.getRecords().size());
+        } else {
+            accept(request, room);
+        }
+    }
+
+    private void accept(ProduceBatch request, FairRoom room) {
+        int size = request.getRecords().size();
+        ProduceIntake.Reply answer = answerTo(request);
+        ProduceIntake.Reply reply = (outcome, appendTimeMs) -> {
+            room.release(size);
+            answer.complete(outcome, appendTimeMs);
+        };
+        try {
+            partitionOf(request, reply).ifPresent(partition -> intake.accept(batchOf(request, partition), reply));
+        } catch (RuntimeException failed) {
+            // Nothing that a client sends may keep the room, or end a loop that others share.
+            LOG.error("a produced batch could not be checked", failed);
+            reply.complete(new ProduceOutcome.Refused(ErrorCode.INTERNAL, failed.toString()), -1);
+        }
+    }
+
+    private ProduceIntake.Batch batchOf(ProduceBatch request, PartitionId partition) {
+        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+                partition,
+                WireBytes.take(request.getRecords()),
+                acks(request),
+                limits.timeoutMs(request.getTimeoutMs()),
+                request.getCurrentLeaderEpoch(),
+                new SentSequences(request.getFirstSequence(), request.getPreviousSequence()),
+                caller.flatMap(Caller::producerUser));
+        return request.getTransactionalId().isEmpty()
+                ? batch
+                : batch.inTransaction(request.getTransactionalId(), TransactionFlow.V2);
+    }
+
+    private void refuse(ProduceBatch request) {
+        ProduceIntake.Reply reply = answerTo(request);
+        partitionOf(request, reply)
+                .ifPresent(partition ->
+                        intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
+    }
+
+    /** Does not keep the request, whose records the partition lets go once they are written. */
+    private ProduceIntake.Reply answerTo(ProduceBatch request) {
+        long correlationId = request.getCorrelationId();
+        RequiredAcks acks = acks(request);
+        int size = request.getRecords().size();
+        return (outcome, appendTimeMs) -> completed(correlationId, acks, size, outcome, appendTimeMs);
+    }
+
+    /** Empty, and the batch is refused, where it names none. */
+    private static Optional<PartitionId> partitionOf(ProduceBatch request, ProduceIntake.Reply reply) {
+        try {
+            return Optional.of(new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition()));
+        } catch (IllegalArgumentException malformed) {
+            reply.complete(new ProduceOutcome.Refused(ErrorCode.INVALID_REQUEST, malformed.getMessage()), -1);
+            return Optional.empty();
+        }
+    }
+
+    private static RequiredAcks acks(ProduceBatch request) {
+        return switch (request.getAcks()) {
+            case ACKS_LEADER -> RequiredAcks.LEADER;
+            case ACKS_NONE -> RequiredAcks.NONE;
+            case ACKS_ALL, ACKS_UNSPECIFIED, UNRECOGNIZED -> RequiredAcks.ALL;
+        };
+    }
+
+    private static ProduceResult.Builder result(long correlationId, ErrorCode code, String message) {
+        return ProduceResult.newBuilder().setCorrelationId(correlationId).setFailure(Failures.of(code, message));
+    }
+
+    private void completed(long correlationId, RequiredAcks acks, int size, ProduceOutcome outcome, long appendTimeMs) {
+        if (outcome instanceof ProduceOutcome.Acknowledged && acks == RequiredAcks.NONE) {
+            ended(size);
+            return;
+        }
+        ProduceResult.Builder result = switch (outcome) {
+            case ProduceOutcome.Acknowledged acknowledged ->
+                ProduceResult.newBuilder()
+                        .setCorrelationId(correlationId)
+                        .setBaseOffset(acknowledged.baseOffset())
+                        .setLeaderEpoch(acknowledged.leaderEpoch())
+                        .setLogAppendTimeMs(appendTimeMs)
+                        .setLogStartOffset(acknowledged.logStartOffset())
+                        .setReplicasHolding(acknowledged.replicasHolding())
+                        .setReplicasFlushed(acknowledged.replicasFlushed())
+                        .setDuplicate(acknowledged.duplicate());
+            case ProduceOutcome.Refused refused -> {
+                ProduceResult.Builder builder = result(correlationId, refused.code(), refused.message());
+                if (isAboutLeadership(refused.code())) {
+                    builder.setLeaderHint(facts.hint(refused.leader(), refused.leaderEpoch()));
+                }
+                yield builder;
+            }
+        };
+        finish(result, size);
+    }
+
+    /** With an unknown outcome the client sends again; a deposed leader knows where to. */
+    private static boolean isAboutLeadership(ErrorCode code) {
+        return code == ErrorCode.NOT_LEADER
+                || code == ErrorCode.FENCED_LEADER_EPOCH
+                || code == ErrorCode.OUTCOME_UNKNOWN;
+    }
+
+    /** Returns the stream's unanswered bytes. */
+    private synchronized long started(int batches, long bytes) {
+        inFlightBatches += batches;
+        inFlightBytes += bytes;
+        return inFlightBytes;
+    }
+
+    private synchronized void finish(ProduceResult.Builder result, int size) {
+        collected.addResults(result.setTakesFirstSequence(facts.metadataVersion() >= MetadataVersion.NAMED_GAPS));
+        ended(size);
+    }
+
+    private synchronized void ended(int size) {
+        inFlightBytes -= size;
+        inFlightBatches--;
+    }
+
+    @Override
+    public synchronized void flush() {
+        if (isClosed) {
+            return;
+        }
+        if (collected.getResultsCount() > 0) {
+            ProduceResponse response = collected.build();
+            collected = ProduceResponse.newBuilder();
+            observer.onNext(response);
+        }
+        if (hasClientEnded && inFlightBatches == 0) {
+            isClosed = true;
+            observer.onCompleted();
+        } else {
+            resume();
+        }
+    }
+
+    private synchronized void resumeOrPause() {
+        if (mayRead()) {
+            observer.request(1);
+        } else {
+            isReadingPaused = true;
+        }
+    }
+
+    private synchronized void resume() {
+        if (isReadingPaused && mayRead()) {
+            isReadingPaused = false;
+            observer.request(1);
+        }
+    }
+
+    @GuardedBy("this")
+    private boolean mayRead() {
+        return !isClosed && inFlightBytes < backlog.streamBytesMax() && observer.isReady();
+    }
+
+    private synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    private synchronized void closed() {
+        isClosed = true;
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        closed();
+    }
+
+    @Override
+    public void onCompleted() {
+        synchronized (this) {
+            hasClientEnded = true;
+        }
+        flush();
+    }
+}

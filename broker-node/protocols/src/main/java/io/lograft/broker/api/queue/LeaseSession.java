@@ -1,0 +1,294 @@
+package io.lograft.broker.api.queue;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Company;
+import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.LeaseRecordsRequest;
+import io.lograft.proto.v1.LeaseRecordsResponse;
+import io.lograft.proto.v1.LeasedRecords;
+import io.lograft.proto.v1.PartitionSettled;
+import io.lograft.proto.v1.PartitionSettlements;
+import io.lograft.wire.GrpcErrors;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A worker's stream. Credit is used at once, and the session then waits for work only if it got none. What arises in one
+ * turn of the loop goes in one response. Everything but the callbacks runs on the session's loop, which owns the state.
+ */
+final class LeaseSession implements StreamObserver<LeaseRecordsRequest> {
+    private static final int BYTES_DEFAULT = 1 << 20;
+    private static final int BYTES_MAX = 8 << 20;
+    private static final int ITEMS_MAX = 100_000;
+    private static final long WAIT_MS = 60_000;
+
+    /** The stream is not read while this many settlements wait for the store. */
+    private static final int UNANSWERED_MAX = 1_000;
+
+    /** Nor is it read while the client may have left this many answers unread. */
+    static final int UNREAD_MAX = 10_000;
+
+    private final QueueCoordination queues;
+    private final QueueFacts facts;
+    private final EventLoop loop;
+    private final ServerCallStreamObserver<LeaseRecordsResponse> observer;
+
+    // Owned by the loop.
+    private final Map<TopicId, Long> retentionsMs = new HashMap<>();
+    private ClusterImage image;
+    private QueuePolicy policy;
+    private LeaseRecordsRequest.Start start;
+    private QueueWorker worker;
+    private List<PartitionId> partitions = List.of();
+    private LeaseRecordsResponse.Builder next;
+    private int credit;
+    private Company company = Company.UNKNOWN;
+    private boolean isTaking;
+    private long takeCount;
+    private int unansweredCount;
+
+    /** The settlements that were answered since the stream was last seen ready. */
+    private int unreadCount;
+
+    private boolean isReadingPaused;
+    private boolean isClosed;
+
+    LeaseSession(
+            QueueCoordination queues,
+            QueueFacts facts,
+            EventLoop loop,
+            ServerCallStreamObserver<LeaseRecordsResponse> observer) {
+        this.queues = queues;
+        this.facts = facts;
+        this.loop = loop;
+        this.observer = observer;
+        observer.disableAutoRequest();
+        observer.setOnReadyHandler(() -> onLoop(() -> {
+            readOn();
+            take();
+        }));
+        observer.setOnCancelHandler(() -> loop.execute(this::close));
+        observer.request(1);
+    }
+
+    // ---- callbacks
+
+    @Override
+    public void onNext(LeaseRecordsRequest request) {
+        onLoop(() -> {
+            try {
+                accept(request);
+            } catch (IllegalArgumentException malformed) {
+                abort(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, malformed.getMessage()));
+            } catch (StatusRuntimeException refused) {
+                abort(refused);
+            }
+        });
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        loop.execute(this::close);
+    }
+
+    @Override
+    public void onCompleted() {
+        onLoop(() -> {
+            flush();
+            close();
+            observer.onCompleted();
+        });
+    }
+
+    private void onLoop(Runnable task) {
+        loop.execute(() -> {
+            if (!isClosed) {
+                task.run();
+            }
+        });
+    }
+
+    // ---- on the loop
+
+    private void accept(LeaseRecordsRequest request) {
+        if (request.hasStart() == (start != null)) {
+            throw new IllegalArgumentException("the first message must carry start, and no other may");
+        }
+        if (request.hasStart()) {
+            open(request.getStart());
+        }
+        if (request.hasAssignment()) {
+            LeaseMessages.checkCount("assignment", request.getAssignment().getPartitionsCount(), ITEMS_MAX);
+            partitions = request.getAssignment().getPartitionsList().stream()
+                    .map(LeaseMessages::partition)
+                    .distinct()
+                    .toList();
+        }
+        LeaseMessages.checkCount("settlements", request.getSettlementsCount(), ITEMS_MAX);
+        request.getSettlementsList().forEach(this::settle);
+        if (request.getCredit() < 0 || (request.getCredit() > 0 && (credit > 0 || isTaking))) {
+            throw new IllegalArgumentException("credit is negative, or the credit before it is not answered yet");
+        }
+        if (request.getCredit() > 0) {
+            credit = request.getCredit();
+            // A session that keeps its leases only passes the records on, and does not know where they run.
+            company = start.getKeepLeases() ? Company.UNKNOWN : LeaseMessages.company(request.getCompany());
+        }
+        take();
+        isReadingPaused = true;
+        readOn();
+    }
+
+    private void readOn() {
+        if (unreadCount >= UNREAD_MAX && observer.isReady()) {
+            unreadCount = 0;
+        }
+        if (isReadingPaused && unansweredCount < UNANSWERED_MAX && unreadCount < UNREAD_MAX) {
+            isReadingPaused = false;
+            observer.request(1);
+        }
+    }
+
+    private void open(LeaseRecordsRequest.Start asked) {
+        facts.checkKnows(asked.getMetadataIndex());
+        worker = queues.open(
+                LeaseMessages.queue(asked.getQueue()),
+                LeaseMessages.member(asked.getMember()),
+                WorkerKind.NATIVE,
+                (partition, offsets) -> onLoop(() -> next().addLostBuilder()
+                        .setPartition(LeaseMessages.message(partition))
+                        .addAllOffsets(LeaseMessages.messages(offsets))));
+        start = asked;
+    }
+
+    private void settle(PartitionSettlements request) {
+        unansweredCount++;
+        settle(worker, request)
+                .thenAccept(settled -> onLoop(() -> {
+                    unansweredCount--;
+                    unreadCount++;
+                    next().addSettled(settled);
+                    readOn();
+                }));
+    }
+
+    /** Takes up the leases that the request shows, and settles its spans. */
+    static CompletableFuture<PartitionSettled> settle(QueueWorker worker, PartitionSettlements request) {
+        PartitionId partition = LeaseMessages.partition(request.getPartition());
+        List<Settlement> settlements =
+                request.getSpansList().stream().map(LeaseMessages::settlement).toList();
+        List<OffsetSpan> shown = request.getReclaimList().stream()
+                .map(span -> new OffsetSpan(span.getFirst(), span.getLast()))
+                .toList();
+        CompletableFuture<Settled> none = CompletableFuture.completedFuture(Settled.OK);
+        CompletableFuture<Settled> reclaimed = shown.isEmpty() ? none : worker.reclaim(partition, shown);
+        return reclaimed.thenCombine(
+                settlements.isEmpty() ? none : worker.settle(partition, settlements),
+                (first, second) -> LeaseMessages.settled(request.getNumber(), first, second));
+    }
+
+    /** Nothing is leased while the client does not read, or its quota is used up. */
+    private void take() {
+        if (isClosed || credit == 0 || !observer.isReady()) {
+            return;
+        }
+        int bytesMax = start.getMaxBytes() <= 0 ? BYTES_DEFAULT : Math.min(start.getMaxBytes(), BYTES_MAX);
+        Demand demand = new Demand(partitions, credit, bytesMax, true, 0, company);
+        credit = 0;
+        unreadCount = 0;
+        isTaking = true;
+        takeCount++;
+        worker.acquire(demand).thenAccept(acquired -> onLoop(() -> taken(acquired)));
+    }
+
+    private void taken(List<Acquired> acquired) {
+        isTaking = false;
+        followSettings();
+        LeaseRecordsResponse.Taken.Builder taken = LeaseRecordsResponse.Taken.newBuilder();
+        for (Acquired part : acquired) {
+            LeasedRecords.Builder leased = LeaseMessages.leased(part);
+            if (!leased.hasFailure()) {
+                leased.setOrdered(policy.rules().isOrdered())
+                        .setRenewable(policy.allowsRenewal())
+                        .setRetentionMs(retentionsMs.computeIfAbsent(
+                                part.partition().topic(), id -> facts.retentionMs(image.topic(id))));
+            }
+            taken.addPartitions(leased);
+        }
+        next().setTaken(taken.setWantsIdleWorker(acquired.stream().anyMatch(Acquired::wantsIdleWorker)));
+        // A lease that ends later must not be told before its delivery.
+        flush();
+        if (acquired.isEmpty()) {
+            awaitWork(takeCount);
+        }
+    }
+
+    private void followSettings() {
+        ClusterImage now = facts.state().image();
+        if (image == null || image.index() != now.index()) {
+            image = now;
+            policy = queues.policy(start.getQueue());
+            retentionsMs.clear();
+        }
+    }
+
+    private void awaitWork(long afterTake) {
+        worker.awaitWork(partitions, WAIT_MS)
+                .thenAccept(found -> onLoop(() -> {
+                    if (afterTake == takeCount && found.isEmpty()) {
+                        awaitWork(afterTake);
+                    } else if (afterTake == takeCount) {
+                        next().setHasWork(true);
+                    }
+                }));
+    }
+
+    private LeaseRecordsResponse.Builder next() {
+        if (next == null) {
+            next = LeaseRecordsResponse.newBuilder();
+            onLoop(this::flush);
+        }
+        return next;
+    }
+
+    private void flush() {
+        if (next != null) {
+            LeaseRecordsResponse response = next.build();
+            next = null;
+            observer.onNext(response);
+        }
+    }
+
+    private void abort(StatusRuntimeException failure) {
+        close();
+        observer.onError(failure);
+    }
+
+    private void close() {
+        if (!isClosed && worker != null) {
+            if (start.getKeepLeases()) {
+                worker.stopWaiting();
+            } else {
+                worker.close();
+            }
+        }
+        isClosed = true;
+    }
+}

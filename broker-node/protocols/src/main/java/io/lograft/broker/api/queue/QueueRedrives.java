@@ -1,0 +1,104 @@
+package io.lograft.broker.api.queue;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.api.Failures;
+import io.lograft.broker.queue.redrive.ChosenRedrive;
+import io.lograft.broker.queue.redrive.RedriveOutcome;
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.RedriveGroup;
+import io.lograft.broker.queue.runtime.RedriveMessages;
+import io.lograft.broker.queue.runtime.RedriveSteps;
+import io.lograft.broker.queue.service.DeadLetterGuard;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.proto.v1.RedriveQueueRequest;
+import io.lograft.proto.v1.RedriveQueueResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves the calls of a redrive. The futures fail with the status for the client. Safe for use by several threads. */
+public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, RedriveGroup group) {
+    static boolean isServedIn(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
+    }
+
+    /** {@code described} is the queue with all its topics, also those that the caller may not see. */
+    CompletableFuture<RedriveQueueResponse> redrive(
+            Optional<Caller> caller, RedriveQueueRequest request, DescribeQueueResponse described, ClusterImage image) {
+        String queue = request.getQueue();
+        String name = described.getSettingsOrDefault(SettingTable.SHARE_DEAD_LETTER_TOPIC.key(), "");
+        if (!isServedIn(image)) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST,
+                    "RedriveQueue needs metadata version " + MetadataVersion.STORED_PROCEDURES
+                            + ": run lograft metadata upgrade");
+        }
+        if (name.isEmpty()) {
+            throw GrpcErrors.exception(ErrorCode.INVALID_REQUEST, "queue '" + queue + "' has no dead-letter topic");
+        }
+        caller.flatMap(user -> user.refusal(Operation.READ, Resource.topic(name))
+                        .or(() -> DeadLetterGuard.refusalToRead(user, queue, described.getTopicsList())))
+                .ifPresent(why -> {
+                    throw GrpcErrors.exception(why.code(), why.message());
+                });
+        // The queue's state and its position may not be back yet.
+        if (image.remote().isBeingRestored()) {
+            throw GrpcErrors.exception(ErrorCode.BUSY, "the cluster is being restored");
+        }
+        TopicImage letters = image.topic(name)
+                .orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNKNOWN_TOPIC, "no topic '" + name + "'"));
+        RedriveSteps steps = queues.redriveSteps(queue, barrier, group);
+        return (request.getLettersCount() == 0
+                        ? queues.redrive(queue, letters, RedriveMessages.decode(request.getResume()), steps)
+                        : queues.redriveChosen(queue, chosen(request, letters), steps))
+                .thenApply(QueueRedrives::response);
+    }
+
+    private static Map<PartitionId, Set<Long>> chosen(RedriveQueueRequest request, TopicImage letters) {
+        if (request.getLettersCount() > ChosenRedrive.LETTERS_MAX) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST,
+                    request.getLettersCount() + " dead letters are chosen, and a redrive takes at most "
+                            + ChosenRedrive.LETTERS_MAX);
+        }
+        Map<PartitionId, Set<Long>> chosen = new HashMap<>();
+        for (RedriveQueueRequest.ChosenLetter letter : request.getLettersList()) {
+            if (letter.getPartition() < 0
+                    || letter.getPartition() >= letters.partitions().size()
+                    || letter.getOffset() < 0
+                    || letter.getOffset() > Long.MAX_VALUE - ChosenRedrive.LETTERS_MAX) {
+                throw GrpcErrors.exception(
+                        ErrorCode.INVALID_REQUEST,
+                        "topic '" + letters.name() + "' has no offset " + letter.getOffset() + " in partition "
+                                + letter.getPartition());
+            }
+            chosen.computeIfAbsent(new PartitionId(letters.id(), letter.getPartition()), first -> new HashSet<>())
+                    .add(letter.getOffset());
+        }
+        return chosen;
+    }
+
+    private static RedriveQueueResponse response(RedriveOutcome outcome) {
+        RedriveQueueResponse.Builder response = RedriveQueueResponse.newBuilder()
+                .setDone(outcome.resume().isEmpty() && outcome.failure().isEmpty())
+                .setOffered(outcome.offered())
+                .setSkipped(outcome.skipped())
+                .setPostponed(outcome.postponed());
+        outcome.resume().map(RedriveMessages::encode).ifPresent(response::setResume);
+        outcome.failure().ifPresent(failed -> response.setFailure(Failures.of(failed.code(), failed.message())));
+        return response.build();
+    }
+}

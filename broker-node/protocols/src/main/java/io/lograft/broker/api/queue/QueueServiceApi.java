@@ -1,0 +1,243 @@
+package io.lograft.broker.api.queue;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.service.DeadLetterGuard;
+import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.transport.Callers;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AlterQueueRequest;
+import io.lograft.proto.v1.AlterQueueResponse;
+import io.lograft.proto.v1.CommandQueueRequest;
+import io.lograft.proto.v1.CommandQueueResponse;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.CreateQueueResponse;
+import io.lograft.proto.v1.DeleteQueueRequest;
+import io.lograft.proto.v1.DeleteQueueResponse;
+import io.lograft.proto.v1.DescribeQueueRequest;
+import io.lograft.proto.v1.DescribeQueueResponse;
+import io.lograft.proto.v1.LeaseRecordsRequest;
+import io.lograft.proto.v1.LeaseRecordsResponse;
+import io.lograft.proto.v1.QueueHeartbeatRequest;
+import io.lograft.proto.v1.QueueHeartbeatResponse;
+import io.lograft.proto.v1.QueuePartitionReport;
+import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.proto.v1.RedriveQueueRequest;
+import io.lograft.proto.v1.RedriveQueueResponse;
+import io.lograft.proto.v1.ResetQueueRequest;
+import io.lograft.proto.v1.ResetQueueResponse;
+import io.lograft.proto.v1.SettleRecordsRequest;
+import io.lograft.proto.v1.SettleRecordsResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the workers and operators of queues. Safe for use by several threads. */
+public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueServiceApi.class);
+    private static final int PARTITIONS_MAX = 10_000;
+    private static final int CLIENT_ID_CHARS_MAX = 249;
+    private static final int JOINS = 0;
+    private static final int LEAVES = -1;
+
+    private final ShareGroups groups;
+    private final QueueCoordination queues;
+    private final QueueFacts facts;
+    private final QueueAdministration administration;
+    private final QueueRedrives redrives;
+    private final EventLoopGroup loops;
+    private final AtomicInteger sessionCount = new AtomicInteger();
+
+    /** Workers' sessions run on the loops in turn. */
+    public QueueServiceApi(
+            ShareGroups groups,
+            QueueFacts facts,
+            CommandSubmitter controller,
+            DeadLetterGuard deadLetters,
+            QueueRedrives redrives,
+            EventLoopGroup loops) {
+        this.groups = groups;
+        this.queues = groups.queues();
+        this.facts = facts;
+        this.administration = new QueueAdministration(groups, facts, controller, deadLetters);
+        this.redrives = redrives;
+        this.loops = loops;
+    }
+
+    @Override
+    public StreamObserver<LeaseRecordsRequest> leaseRecords(StreamObserver<LeaseRecordsResponse> responses) {
+        return new LeaseSession(queues, facts, loops.loopFor(sessionCount.getAndIncrement()), (ServerCallStreamObserver<
+                        LeaseRecordsResponse>)
+                responses);
+    }
+
+    /** The session is not closed, as that would release a lease that it has renewed. */
+    @Override
+    public void settleRecords(SettleRecordsRequest request, StreamObserver<SettleRecordsResponse> client) {
+        serve(client, () -> {
+            QueueWorker worker = queues.open(
+                    LeaseMessages.queue(request.getQueue()),
+                    LeaseMessages.member(request.getMember()),
+                    WorkerKind.NATIVE,
+                    QueueWorker.Listener.NONE);
+            return LeaseSession.settle(worker, request.getSettlements())
+                    .thenApply(settled -> SettleRecordsResponse.newBuilder()
+                            .setSettled(settled)
+                            .build());
+        });
+    }
+
+    @Override
+    public void queueHeartbeat(QueueHeartbeatRequest request, StreamObserver<QueueHeartbeatResponse> client) {
+        String host = Callers.current().map(caller -> caller.identity().host()).orElse("");
+        serve(client, () -> {
+            LeaseMessages.checkCount("topics", request.getTopicsCount(), PARTITIONS_MAX);
+            if (request.getClientId().length() > CLIENT_ID_CHARS_MAX) {
+                throw new IllegalArgumentException("client_id has more than " + CLIENT_ID_CHARS_MAX + " characters");
+            }
+            return groups.heartbeat(
+                            LeaseMessages.queue(request.getQueue()),
+                            new MemberIdentity(
+                                    LeaseMessages.member(request.getMember()), "", request.getClientId(), host),
+                            request.getLeave() ? LEAVES : JOINS,
+                            Optional.of(List.copyOf(request.getTopicsList())),
+                            WorkerKind.NATIVE)
+                    .thenApply(reply -> QueueHeartbeatResponse.newBuilder()
+                            .setIntervalMs(
+                                    QueueAdministration.accepted(reply) instanceof GroupReply.Assigned assigned
+                                            ? assigned.heartbeatIntervalMs()
+                                            : 0)
+                            .build());
+        });
+    }
+
+    @Override
+    public void createQueue(CreateQueueRequest request, StreamObserver<CreateQueueResponse> client) {
+        serve(client, () -> administration.create(Callers.current(), request));
+    }
+
+    @Override
+    public void alterQueue(AlterQueueRequest request, StreamObserver<AlterQueueResponse> client) {
+        serve(client, () -> administration.alter(Callers.current(), request));
+    }
+
+    @Override
+    public void describeQueue(DescribeQueueRequest request, StreamObserver<DescribeQueueResponse> client) {
+        serve(client, () -> administration.describe(request.getQueue()));
+    }
+
+    @Override
+    public void deleteQueue(DeleteQueueRequest request, StreamObserver<DeleteQueueResponse> client) {
+        serve(client, () -> administration.delete(request.getQueue()));
+    }
+
+    @Override
+    public void redriveQueue(RedriveQueueRequest request, StreamObserver<RedriveQueueResponse> client) {
+        Optional<Caller> caller = Callers.current();
+        serve(
+                client,
+                () -> administration
+                        .describe(request.getQueue())
+                        .thenCompose(queue -> redrives.redrive(
+                                caller, request, queue, facts.state().image())));
+    }
+
+    @Override
+    public void commandQueue(CommandQueueRequest request, StreamObserver<CommandQueueResponse> client) {
+        serve(client, () -> {
+            String queue = LeaseMessages.queue(request.getQueue());
+            LeaseMessages.checkCount("partitions", request.getPartitionsCount(), PARTITIONS_MAX);
+            facts.checkKnows(request.getMetadataIndex());
+            QueueCommand command = LeaseMessages.command(request);
+            List<PartitionId> partitions = request.getPartitionsList().stream()
+                    .map(LeaseMessages::partition)
+                    .toList();
+            return reports(partitions.stream().map(partition -> queues.command(queue, partition, command)))
+                    .thenApply(reports -> CommandQueueResponse.newBuilder()
+                            .addAllReports(reports)
+                            .build());
+        });
+    }
+
+    @Override
+    public void resetQueue(ResetQueueRequest request, StreamObserver<ResetQueueResponse> client) {
+        serve(client, () -> {
+            String queue = LeaseMessages.queue(request.getQueue());
+            LeaseMessages.checkCount("positions", request.getPositionsCount(), PARTITIONS_MAX);
+            List<Map.Entry<PartitionId, QueueCommand>> resets = new ArrayList<>();
+            for (ResetQueueRequest.Position position : request.getPositionsList()) {
+                if (position.getOffset() < 0) {
+                    throw new IllegalArgumentException("offset " + position.getOffset() + " is negative");
+                }
+                resets.add(Map.entry(
+                        LeaseMessages.partition(position.getPartition()),
+                        new QueueCommand.Reset(position.getOffset())));
+            }
+            Supplier<CompletableFuture<List<QueuePartitionReport>>> change =
+                    () -> reports(resets.stream().map(one -> queues.command(queue, one.getKey(), one.getValue())));
+            return groups.describe(queue)
+                    .thenApply(QueueAdministration::accepted)
+                    .thenCompose(found -> groups.whileEmpty(queue, change, QueueServiceApi::refuse))
+                    .thenApply(reports -> ResetQueueResponse.newBuilder()
+                            .addAllReports(reports)
+                            .build());
+        });
+    }
+
+    private static List<QueuePartitionReport> refuse(GroupReply.Refused refused) {
+        throw GrpcErrors.exception(refused.code(), refused.message());
+    }
+
+    private static CompletableFuture<List<QueuePartitionReport>> reports(
+            Stream<CompletableFuture<QueueReport>> commands) {
+        List<CompletableFuture<QueueReport>> all = commands.toList();
+        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+                .thenApply(done -> all.stream()
+                        .map(report -> LeaseMessages.report(report.join()))
+                        .toList());
+    }
+
+    private static <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
+        CompletableFuture.completedFuture(work).thenCompose(Supplier::get).whenComplete((answer, thrown) -> {
+            if (thrown == null) {
+                client.onNext(answer);
+                client.onCompleted();
+            } else {
+                client.onError(status(thrown instanceof CompletionException ? thrown.getCause() : thrown));
+            }
+        });
+    }
+
+    private static StatusRuntimeException status(Throwable thrown) {
+        return switch (thrown) {
+            case StatusRuntimeException refused -> refused;
+            case IllegalArgumentException malformed ->
+                GrpcErrors.exception(ErrorCode.INVALID_REQUEST, malformed.getMessage());
+            default -> {
+                LOG.error("a call of QueueService failed", thrown);
+                yield GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed in the broker");
+            }
+        };
+    }
+}

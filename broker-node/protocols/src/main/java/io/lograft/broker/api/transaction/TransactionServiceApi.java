@@ -1,0 +1,260 @@
+package io.lograft.broker.api.transaction;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.api.ClusterFacts;
+import io.lograft.broker.api.group.GroupRequests;
+import io.lograft.broker.api.group.GroupResponses;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionRequest;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.LocalReplicas;
+import io.lograft.broker.transaction.TransactionSearch;
+import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transport.Callers;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AbortTransactionRequest;
+import io.lograft.proto.v1.AbortTransactionResponse;
+import io.lograft.proto.v1.AddToTransactionRequest;
+import io.lograft.proto.v1.AddToTransactionResponse;
+import io.lograft.proto.v1.CommitInTransactionRequest;
+import io.lograft.proto.v1.CommitInTransactionResponse;
+import io.lograft.proto.v1.DescribeTransactionRequest;
+import io.lograft.proto.v1.DescribeTransactionResponse;
+import io.lograft.proto.v1.EndTransactionRequest;
+import io.lograft.proto.v1.EndTransactionResponse;
+import io.lograft.proto.v1.FindTransactionCoordinatorRequest;
+import io.lograft.proto.v1.FindTransactionCoordinatorResponse;
+import io.lograft.proto.v1.InitTransactionsRequest;
+import io.lograft.proto.v1.InitTransactionsResponse;
+import io.lograft.proto.v1.ListOpenTransactionsRequest;
+import io.lograft.proto.v1.ListOpenTransactionsResponse;
+import io.lograft.proto.v1.ListTransactionsRequest;
+import io.lograft.proto.v1.ListTransactionsResponse;
+import io.lograft.proto.v1.TransactionHandle;
+import io.lograft.proto.v1.TransactionServiceGrpc;
+import io.lograft.proto.v1.TransactionStatus;
+import io.lograft.record.TransactionMarker;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Serves transactions. Safe for use by several threads. */
+public final class TransactionServiceApi extends TransactionServiceGrpc.TransactionServiceImplBase {
+    private final TransactionCoordination transactions;
+    private final LocalReplicas replicas;
+    private final ClusterState state;
+    private final ClusterFacts facts;
+
+    public TransactionServiceApi(
+            TransactionCoordination transactions, LocalReplicas replicas, ClusterState state, ClusterFacts facts) {
+        this.transactions = transactions;
+        this.replicas = replicas;
+        this.state = state;
+        this.facts = facts;
+    }
+
+    @Override
+    public void findTransactionCoordinator(
+            FindTransactionCoordinatorRequest request, StreamObserver<FindTransactionCoordinatorResponse> client) {
+        serve(client, () -> transactions.find(request.getTransactionalId()), location -> switch (location) {
+            case CoordinatorLocation.Missing missing -> throw GrpcErrors.exception(missing.code(), missing.message());
+            case CoordinatorLocation.Found found ->
+                FindTransactionCoordinatorResponse.newBuilder()
+                        .setCoordinator(facts.endpoint(found.broker())
+                                .orElseThrow(() -> GrpcErrors.exception(
+                                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                        "the address of broker " + found.broker() + " is unknown")))
+                        .build();
+        });
+    }
+
+    @Override
+    public void initTransactions(InitTransactionsRequest request, StreamObserver<InitTransactionsResponse> client) {
+        String id = request.getTransactionalId();
+        Optional<TransactionHandle> present =
+                request.hasPresent() ? Optional.of(request.getPresent()) : Optional.empty();
+        serve(
+                client,
+                () -> transactions.init(id, request.getTimeoutMs(), present.map(TransactionMessages::producer)),
+                reply -> InitTransactionsResponse.newBuilder()
+                        .setHandle(granted(id, reply))
+                        .build());
+    }
+
+    @Override
+    public void addToTransaction(AddToTransactionRequest request, StreamObserver<AddToTransactionResponse> client) {
+        TransactionHandle handle = request.getHandle();
+        serve(
+                client,
+                () -> transactions.add(
+                        handle.getTransactionalId(),
+                        TransactionMessages.producer(handle),
+                        existing(TransactionMessages.participants(request)),
+                        TransactionRequest.NO_CONNECTION),
+                reply -> AddToTransactionResponse.getDefaultInstance());
+    }
+
+    private List<Participant> existing(List<Participant> participants) {
+        for (Participant participant : participants) {
+            if (participant instanceof Participant.Partition(PartitionId id)
+                    && state.image()
+                            .topic(id.topic())
+                            .filter(topic -> id.partition() < topic.partitions().size())
+                            .isEmpty()) {
+                throw GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, "there is no " + participant);
+            }
+        }
+        return participants;
+    }
+
+    @Override
+    public void commitInTransaction(
+            CommitInTransactionRequest request, StreamObserver<CommitInTransactionResponse> client) {
+        TransactionHandle handle = request.getHandle();
+        serve(
+                client,
+                () -> transactions.commitOffsets(
+                        handle.getTransactionalId(),
+                        TransactionMessages.producer(handle),
+                        TransactionFlow.V2,
+                        GroupRequests.of(request.getCommit())),
+                reply -> CommitInTransactionResponse.newBuilder()
+                        .addAllResults(GroupResponses.committed(GroupRequests.of(request.getCommit()), reply)
+                                .getResultsList())
+                        .build());
+    }
+
+    @Override
+    public void endTransaction(EndTransactionRequest request, StreamObserver<EndTransactionResponse> client) {
+        String id = request.getHandle().getTransactionalId();
+        TransactionMarker.Outcome outcome =
+                request.getCommit() ? TransactionMarker.Outcome.COMMIT : TransactionMarker.Outcome.ABORT;
+        serve(
+                client,
+                () -> transactions.end(
+                        id,
+                        TransactionMessages.producer(request.getHandle()),
+                        outcome,
+                        TransactionFlow.V2,
+                        TransactionRequest.NO_CONNECTION),
+                reply -> EndTransactionResponse.newBuilder()
+                        .setNext(granted(id, reply))
+                        .build());
+    }
+
+    @Override
+    public void describeTransaction(
+            DescribeTransactionRequest request, StreamObserver<DescribeTransactionResponse> client) {
+        serve(
+                client,
+                () -> transactions.describe(request.getTransactionalId()),
+                reply -> DescribeTransactionResponse.newBuilder()
+                        .setTransaction(described(reply))
+                        .build());
+    }
+
+    @Override
+    public void abortTransaction(AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> client) {
+        serve(
+                client,
+                () -> transactions.abort(request.getTransactionalId()),
+                reply -> AbortTransactionResponse.newBuilder()
+                        .setTransaction(described(reply))
+                        .build());
+    }
+
+    @Override
+    public void listTransactions(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> client) {
+        Optional<Caller> caller = Callers.current();
+        String user = caller.map(who -> who.identity().name()).orElse("");
+        // Ids that the caller may not see must not count towards the limit of a listing.
+        TransactionSearch search = new TransactionSearch(
+                request.getOpenOnly(),
+                Set.of(),
+                id -> caller.isEmpty()
+                        || caller.get().may(Operation.DESCRIBE, Resource.transactionalId(id.transactionalId())));
+        serve(client, () -> transactions.list(user, search), found -> {
+            ListTransactionsResponse.Builder response = ListTransactionsResponse.newBuilder();
+            found.forEach(one -> response.addTransactions(TransactionMessages.status(one, state.self())));
+            return response.build();
+        });
+    }
+
+    @Override
+    public void listOpenTransactions(
+            ListOpenTransactionsRequest request, StreamObserver<ListOpenTransactionsResponse> client) {
+        serve(client, () -> transactions.openTransactions(ledHere(request)), found -> {
+            ListOpenTransactionsResponse.Builder response = ListOpenTransactionsResponse.newBuilder();
+            found.forEach(open -> response.addTransactions(TransactionMessages.open(open, System.currentTimeMillis())));
+            return response.build();
+        });
+    }
+
+    private PartitionId ledHere(ListOpenTransactionsRequest request) {
+        PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
+        if (replicas.leader(id).isEmpty()) {
+            throw GrpcErrors.exception(ErrorCode.NOT_LEADER, "this broker does not lead partition " + id);
+        }
+        return id;
+    }
+
+    private static TransactionHandle granted(String id, TransactionReply reply) {
+        return TransactionMessages.handle(id, ((TransactionReply.Granted) reply).producer());
+    }
+
+    private TransactionStatus described(TransactionReply reply) {
+        return TransactionMessages.status(((TransactionReply.Described) reply).transaction(), state.self());
+    }
+
+    /** Answers once the work is done; by then the client may be gone. Both functions refuse by throwing a status. */
+    private static <T, R> void serve(
+            StreamObserver<R> client, Supplier<CompletableFuture<T>> work, Function<T, R> response) {
+        ((ServerCallStreamObserver<R>) client).setOnCancelHandler(() -> {});
+        var unused = CompletableFuture.completedFuture(work)
+                .thenCompose(Supplier::get)
+                .thenApply(TransactionServiceApi::unlessRefused)
+                .thenApply(response)
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        client.onNext(answer);
+                        client.onCompleted();
+                    } else {
+                        client.onError(status(failure.getCause()));
+                    }
+                });
+    }
+
+    private static <T> T unlessRefused(T reply) {
+        return switch (reply) {
+            case TransactionReply.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
+            case GroupReply.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
+            default -> reply;
+        };
+    }
+
+    private static Throwable status(Throwable failure) {
+        return switch (failure) {
+            case StatusRuntimeException refusal -> refusal;
+            case IllegalArgumentException malformed ->
+                GrpcErrors.exception(ErrorCode.INVALID_REQUEST, malformed.getMessage());
+            // A listing fails while a coordinator loads its state, or a loop is overloaded.
+            default ->
+                GrpcErrors.exception(ErrorCode.COORDINATOR_NOT_AVAILABLE, "this broker cannot answer now: " + failure);
+        };
+    }
+}

@@ -1,0 +1,107 @@
+package io.lograft.broker.kafka.group;
+
+import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupRecord.HeldPartition;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Describes groups whose partitions the coordinator assigns. Of others it knows nothing: clients ask for these another
+ * way.
+ */
+public final class ConsumerGroupDescriptions implements RequestHandler {
+    private static final byte CLASSIC_MEMBER = 0;
+    private static final byte CONSUMER_MEMBER = 1;
+
+    private final KafkaCluster cluster;
+    private final GroupCoordination groups;
+
+    public ConsumerGroupDescriptions(KafkaCluster cluster, GroupCoordination groups) {
+        this.cluster = cluster;
+        this.groups = groups;
+    }
+
+    @Override
+    public void handle(Call call) {
+        ConsumerGroupDescribeRequestData request = call.request();
+        List<CompletableFuture<DescribedGroup>> described = request.groupIds().stream()
+                .distinct()
+                .map(group -> groups.handle(new GroupRequest.Describe(group), call.over())
+                        .thenApply(reply -> described(group, reply)))
+                .toList();
+        call.answerWith(Call.all(described, all -> new ConsumerGroupDescribeResponseData().setGroups(all)));
+    }
+
+    private DescribedGroup described(String groupId, GroupReply reply) {
+        DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
+        if (!(reply instanceof GroupReply.Described found)) {
+            return answer.setErrorCode(KafkaErrors.code(ApiKeys.CONSUMER_GROUP_DESCRIBE, reply));
+        }
+        GroupOverview group = GroupAdminHandlers.asKafkaKnows(found.description());
+        if (group.kind() != GroupKind.CONSUMER) {
+            return answer.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code())
+                    .setErrorMessage("group '" + groupId + "' is a " + group.kind() + " group");
+        }
+        answer.setGroupState(group.state())
+                .setGroupEpoch(group.generation())
+                .setAssignmentEpoch(group.generation())
+                .setAssignorName(group.protocolName());
+        group.members().forEach(member -> answer.members().add(described(member)));
+        return answer;
+    }
+
+    private Member described(GroupOverview.Member member) {
+        String pattern = member.subscription().pattern();
+        return new Member()
+                .setMemberId(member.identity().memberId())
+                .setInstanceId(member.identity().isStatic() ? member.identity().instanceId() : null)
+                .setMemberEpoch(member.memberEpoch())
+                .setClientId(member.identity().clientId())
+                .setClientHost("/" + member.identity().clientHost())
+                .setSubscribedTopicNames(member.subscription().topics())
+                .setSubscribedTopicRegex(pattern.isEmpty() ? null : pattern)
+                .setAssignment(assignment(
+                        member.owned().stream().map(HeldPartition::partition).toList()))
+                .setTargetAssignment(assignment(member.target()))
+                .setMemberType(member.metadata().size() > 0 ? CLASSIC_MEMBER : CONSUMER_MEMBER);
+    }
+
+    private Assignment assignment(Collection<PartitionId> partitions) {
+        SortedMap<TopicId, TopicPartitions> topics = new TreeMap<>();
+        for (PartitionId partition : partitions) {
+            topics.computeIfAbsent(
+                            partition.topic(),
+                            topic -> new TopicPartitions()
+                                    .setTopicId(KafkaCluster.uuid(topic))
+                                    .setTopicName(cluster.image()
+                                            .topic(topic)
+                                            .map(TopicImage::name)
+                                            .orElse("")))
+                    .partitions()
+                    .add(partition.partition());
+        }
+        return new Assignment().setTopicPartitions(List.copyOf(topics.values()));
+    }
+}

@@ -1,0 +1,140 @@
+package io.lograft.broker.kafka.group;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupRequest.ConsumerHeartbeat.Part;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.Subscription;
+import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.connection.RequestHandler;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.setting.SettingTable;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Serves members of groups whose partitions the coordinator assigns. */
+public final class ConsumerHeartbeatHandler implements RequestHandler {
+    private final KafkaCluster cluster;
+    private final GroupCoordination groups;
+
+    public ConsumerHeartbeatHandler(KafkaCluster cluster, GroupCoordination groups) {
+        this.cluster = cluster;
+        this.groups = groups;
+    }
+
+    @Override
+    public void handle(Call call) {
+        ConsumerGroupHeartbeatRequestData request = call.request();
+        if (request.memberId().isEmpty()) {
+            // The first version lets the coordinator make the id.
+            request.setMemberId(UUID.randomUUID().toString());
+        }
+        String pattern = request.subscribedTopicRegex() == null ? "" : request.subscribedTopicRegex();
+        GroupRequest.ConsumerHeartbeat heartbeat = new GroupRequest.ConsumerHeartbeat(
+                request.groupId(),
+                new MemberIdentity(
+                        request.memberId(),
+                        KafkaFields.orEmpty(request.instanceId()),
+                        call.clientId(),
+                        call.connection().clientHost()),
+                request.memberEpoch(),
+                new Timeouts(sessionMs(request.groupId()), Math.max(0, request.rebalanceTimeoutMs())),
+                new Subscription(
+                        KafkaFields.orEmpty(request.serverAssignor()),
+                        Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()),
+                        pattern,
+                        call.caller().readerOf(pattern)),
+                owned(request),
+                0,
+                unchanged(request));
+        call.answerWith(groups.handle(heartbeat, call.over()).thenApply(reply -> answer(request, reply)));
+    }
+
+    private static Set<Part> unchanged(ConsumerGroupHeartbeatRequestData request) {
+        Set<Part> parts = EnumSet.allOf(Part.class);
+        parts.removeIf(part -> switch (part) {
+            case INSTANCE_ID -> request.instanceId() != null;
+            case REBALANCE_TIMEOUT -> request.rebalanceTimeoutMs() >= 0;
+            case ASSIGNOR -> request.serverAssignor() != null;
+            case TOPICS -> request.subscribedTopicNames() != null;
+            case PATTERN -> request.subscribedTopicRegex() != null;
+            case OWNED -> request.topicPartitions() != null;
+        });
+        return parts;
+    }
+
+    private static Set<PartitionId> owned(ConsumerGroupHeartbeatRequestData request) {
+        if (request.topicPartitions() == null) {
+            return Set.of();
+        }
+        Set<PartitionId> owned = new HashSet<>();
+        request.topicPartitions()
+                .forEach(topic -> topic.partitions()
+                        .forEach(partition ->
+                                owned.add(new PartitionId(KafkaCluster.topicId(topic.topicId()), partition))));
+        return owned;
+    }
+
+    private ConsumerGroupHeartbeatResponseData answer(ConsumerGroupHeartbeatRequestData request, GroupReply reply) {
+        return switch (reply) {
+            case GroupReply.Refused refused ->
+                new ConsumerGroupHeartbeatResponseData()
+                        .setErrorCode(KafkaErrors.code(ApiKeys.CONSUMER_GROUP_HEARTBEAT, refused))
+                        .setErrorMessage(refused.message());
+            case GroupReply.Assigned assigned ->
+                new ConsumerGroupHeartbeatResponseData()
+                        .setMemberId(request.memberId())
+                        .setMemberEpoch(assigned.memberEpoch())
+                        .setHeartbeatIntervalMs(heartbeatIntervalMs(request.groupId()))
+                        .setAssignment(new Assignment().setTopicPartitions(byTopic(assigned.assignment())));
+            default ->
+                new ConsumerGroupHeartbeatResponseData()
+                        .setMemberId(request.memberId())
+                        .setMemberEpoch(request.memberEpoch());
+        };
+    }
+
+    private static List<TopicPartitions> byTopic(Set<PartitionId> partitions) {
+        Map<TopicId, TopicPartitions> topics = new TreeMap<>();
+        for (PartitionId partition : new TreeSet<>(partitions)) {
+            topics.computeIfAbsent(partition.topic(), id -> new TopicPartitions().setTopicId(KafkaCluster.uuid(id)))
+                    .partitions()
+                    .add(partition.partition());
+        }
+        return List.copyOf(topics.values());
+    }
+
+    /** The group's own session timeout, or else the broker's. */
+    private int sessionMs(String groupId) {
+        GroupSettings settings = groups.settings();
+        return RuntimeSettings.ofGroup(cluster.image(), groupId, SettingTable.CONSUMER_SESSION)
+                .map(ownMs -> Math.clamp(ownMs, settings.sessionMsMin(), settings.sessionMsMax()))
+                .orElse(settings.consumerSessionMs());
+    }
+
+    private int heartbeatIntervalMs(String groupId) {
+        int wantedMs = RuntimeSettings.ofGroup(cluster.image(), groupId, SettingTable.CONSUMER_HEARTBEAT)
+                .orElse(groups.settings().consumerHeartbeatMs());
+        return Math.min(wantedMs, sessionMs(groupId) / Timeouts.HEARTBEATS_PER_SESSION);
+    }
+}

@@ -1,0 +1,138 @@
+package io.lograft.broker.kafka.group;
+
+import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Lists, describes and deletes the groups that are coordinated here. */
+public final class GroupAdminHandlers {
+    /** The first version whose descriptions can refuse a group that there is not; before, such a group is dead. */
+    private static final int KNOWS_UNKNOWN_GROUPS = 6;
+
+    private final GroupCoordination groups;
+    private final ShareGroups shareGroups;
+
+    public GroupAdminHandlers(GroupCoordination groups, ShareGroups shareGroups) {
+        this.groups = groups;
+        this.shareGroups = shareGroups;
+    }
+
+    public void list(Call call) {
+        ListGroupsRequestData request = call.request();
+        groups.list().whenComplete((found, failure) -> {
+            ListGroupsResponseData response = new ListGroupsResponseData();
+            if (failure != null) {
+                call.answer(response.setErrorCode(KafkaErrors.code(call.api(), ErrorCode.COORDINATOR_NOT_AVAILABLE)));
+                return;
+            }
+            for (GroupOverview each : found) {
+                GroupOverview group = asKafkaKnows(each);
+                if (isWanted(request.statesFilter(), group.state())
+                        && isWanted(request.typesFilter(), group.kind().toString())) {
+                    response.groups()
+                            .add(new ListedGroup()
+                                    .setGroupId(group.groupId())
+                                    .setProtocolType(group.protocolType())
+                                    .setGroupState(group.state())
+                                    .setGroupType(group.kind().toString()));
+                }
+            }
+            call.answer(response);
+        });
+    }
+
+    /** Kafka calls a group without members of any protocol a classic one. */
+    static GroupOverview asKafkaKnows(GroupOverview group) {
+        return group.hasOnlyOffsets()
+                ? new GroupOverview(group.groupId(), GroupKind.CLASSIC, group.state(), "", 0, "", List.of())
+                : group;
+    }
+
+    private static boolean isWanted(List<String> filter, String word) {
+        return filter.isEmpty() || filter.stream().anyMatch(word::equalsIgnoreCase);
+    }
+
+    public void describe(Call call) {
+        DescribeGroupsRequestData request = call.request();
+        List<CompletableFuture<DescribedGroup>> described = request.groups().stream()
+                .distinct()
+                .map(group -> groups.handle(new GroupRequest.Describe(group), call.over())
+                        .thenApply(reply -> described(group, reply, call.version() >= KNOWS_UNKNOWN_GROUPS)))
+                .toList();
+        call.answerWith(Call.all(described, all -> new DescribeGroupsResponseData().setGroups(all)));
+    }
+
+    private static DescribedGroup described(String groupId, GroupReply reply, boolean canBeUnknown) {
+        DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
+        if (!(reply instanceof GroupReply.Described found)
+                || found.description().kind() == GroupKind.SHARE) {
+            short code = reply instanceof GroupReply.Refused
+                    ? KafkaErrors.code(ApiKeys.DESCRIBE_GROUPS, reply)
+                    : Errors.GROUP_ID_NOT_FOUND.code();
+            boolean isUnknown = code == Errors.GROUP_ID_NOT_FOUND.code();
+            return answer.setGroupState(isUnknown ? "Dead" : "").setErrorCode(isUnknown && !canBeUnknown ? 0 : code);
+        }
+        GroupOverview group = asKafkaKnows(found.description());
+        answer.setGroupState(group.state())
+                .setProtocolType(group.protocolType())
+                .setProtocolData(group.protocolName());
+        for (GroupOverview.Member member : group.members()) {
+            answer.members()
+                    .add(new DescribedGroupMember()
+                            .setMemberId(member.identity().memberId())
+                            .setGroupInstanceId(
+                                    member.identity().isStatic()
+                                            ? member.identity().instanceId()
+                                            : null)
+                            .setClientId(member.identity().clientId())
+                            .setClientHost("/" + member.identity().clientHost().toLowerCase(Locale.ROOT))
+                            .setMemberMetadata(member.metadata().toArray())
+                            .setMemberAssignment(member.assignment().toArray()));
+        }
+        return answer;
+    }
+
+    public void delete(Call call) {
+        DeleteGroupsRequestData request = call.request();
+        List<CompletableFuture<DeletableGroupResult>> deleted = request.groupsNames().stream()
+                .map(group -> groups.handle(new GroupRequest.Delete(group), call.over())
+                        .thenCompose(reply -> isOfShareGroup(reply)
+                                ? shareGroups.delete(group)
+                                : CompletableFuture.completedFuture(reply))
+                        .thenApply(reply -> new DeletableGroupResult()
+                                .setGroupId(group)
+                                .setErrorCode(KafkaErrors.code(call.api(), reply))))
+                .toList();
+        call.answerWith(Call.all(deleted, all -> {
+            DeleteGroupsResponseData response = new DeleteGroupsResponseData();
+            all.forEach(result -> response.results().add(result));
+            return response;
+        }));
+    }
+
+    private static boolean isOfShareGroup(GroupReply deletion) {
+        return deletion instanceof GroupReply.Refused refused
+                && refused.code() == ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
+    }
+}

@@ -1,0 +1,275 @@
+package io.lograft.broker.kafka.group;
+
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupRequest.MemberRef;
+import io.lograft.broker.group.GroupRequest.OffsetCommit;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Keeps how far groups got. */
+public final class GroupOffsetHandlers {
+
+    /** The first version of both requests that has ids of topics instead of names. */
+    private static final int TOPIC_IDS = 10;
+
+    private final KafkaCluster cluster;
+    private final GroupCoordination groups;
+
+    public GroupOffsetHandlers(KafkaCluster cluster, GroupCoordination groups) {
+        this.cluster = cluster;
+        this.groups = groups;
+    }
+
+    public void commit(Call call) {
+        OffsetCommitRequestData request = call.request();
+        OffsetCommitResponseData response = new OffsetCommitResponseData();
+        List<OffsetCommit> offsets = new ArrayList<>();
+        List<OffsetCommitResponsePartition> answers = new ArrayList<>();
+        for (OffsetCommitRequestTopic topic : request.topics()) {
+            OffsetCommitResponseTopic answer =
+                    new OffsetCommitResponseTopic().setName(topic.name()).setTopicId(topic.topicId());
+            response.topics().add(answer);
+            Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
+            for (OffsetCommitRequestPartition asked : topic.partitions()) {
+                OffsetCommitResponsePartition partition =
+                        new OffsetCommitResponsePartition().setPartitionIndex(asked.partitionIndex());
+                answer.partitions().add(partition);
+                if (known.isEmpty() || asked.partitionIndex() < 0) {
+                    partition.setErrorCode(unknownTopic(call));
+                    continue;
+                }
+                answers.add(partition);
+                offsets.add(new OffsetCommit(
+                        new PartitionId(known.get().id(), asked.partitionIndex()),
+                        asked.committedOffset(),
+                        asked.committedLeaderEpoch(),
+                        KafkaFields.orEmpty(asked.committedMetadata())));
+            }
+        }
+        MemberRef member = new MemberRef(
+                request.memberId(),
+                KafkaFields.orEmpty(request.groupInstanceId()),
+                request.generationIdOrMemberEpoch());
+        GroupRequest commit = new GroupRequest.CommitOffsets(
+                request.groupId(), member, offsets, GroupRequest.CommitRules.ofKafka(request.retentionTimeMs()));
+        call.answerWith(groups.handle(commit, call.over()).thenApply(reply -> {
+            for (int i = 0; i < answers.size(); i++) {
+                answers.get(i).setErrorCode(KafkaErrors.ofCommit(call.api(), reply, i));
+            }
+            return response;
+        }));
+    }
+
+    private static short unknownTopic(Call call) {
+        return (call.version() >= TOPIC_IDS ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION).code();
+    }
+
+    public void fetch(Call call) {
+        OffsetFetchRequestData request = call.request();
+        if (call.version() < KafkaFields.SEVERAL_GROUPS) {
+            fetchOfOne(call, request);
+            return;
+        }
+        Set<String> askedForAll = new HashSet<>();
+        List<CompletableFuture<OffsetFetchResponseGroup>> found = request.groups().stream()
+                .filter(group -> group.topics() != null || askedForAll.add(group.groupId()))
+                .map(group -> ask(
+                                call,
+                                group.groupId(),
+                                group.topics() == null
+                                        ? null
+                                        : group.topics().stream()
+                                                .flatMap(topic -> partitions(
+                                                        topic.name(), topic.topicId(), topic.partitionIndexes())))
+                        .thenApply(reply -> group(call, group, reply)))
+                .toList();
+        call.answerWith(Call.all(found, all -> new OffsetFetchResponseData().setGroups(all)));
+    }
+
+    /** The partitions are null if all are asked for. */
+    private CompletableFuture<GroupReply> ask(Call call, String groupId, Stream<PartitionId> partitions) {
+        if (call.<OffsetFetchRequestData>request().requireStable()) {
+            Set<PartitionId> named = partitions == null ? Set.of() : partitions.collect(Collectors.toSet());
+            if (partitions == null || !named.isEmpty()) {
+                return groups.fetchStableOffsets(new GroupRequest.FetchStableOffsets(groupId, named), call.over());
+            }
+        }
+        return groups.fetchOffsets(new GroupRequest.FetchOffsets(groupId), call.over());
+    }
+
+    private Stream<PartitionId> partitions(String topic, Uuid topicId, List<Integer> numbers) {
+        return numbers.stream().map(number -> cluster.partition(topic, topicId, number));
+    }
+
+    private OffsetFetchResponseGroup group(Call call, OffsetFetchRequestGroup asked, GroupReply reply) {
+        OffsetFetchResponseGroup answer = new OffsetFetchResponseGroup()
+                .setGroupId(asked.groupId())
+                .setErrorCode(KafkaErrors.code(call.api(), reply));
+        if (answer.errorCode() != 0) {
+            return answer;
+        }
+        SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
+        if (asked.topics() == null) {
+            byTopic(offsets)
+                    .forEach((topic, partitions) -> answer.topics()
+                            .add(new OffsetFetchResponseTopics()
+                                    .setName(topic.name())
+                                    .setTopicId(KafkaCluster.uuid(topic.id()))
+                                    .setPartitions(partitions.keySet().stream()
+                                            .map(partition -> answer(partition, partitions.get(partition)))
+                                            .toList())));
+            return answer;
+        }
+        for (OffsetFetchRequestTopics topic : asked.topics()) {
+            Optional<TopicImage> known = cluster.topic(topic.name(), topic.topicId());
+            answer.topics()
+                    .add(new OffsetFetchResponseTopics()
+                            .setName(topic.name())
+                            .setTopicId(topic.topicId())
+                            .setPartitions(topic.partitionIndexes().stream()
+                                    .map(partition -> answer(
+                                            partition,
+                                            known.isEmpty() && call.version() >= TOPIC_IDS
+                                                    ? ShownOffset.none(Errors.UNKNOWN_TOPIC_ID)
+                                                    : offset(offsets, known, partition)))
+                                    .toList()));
+        }
+        return answer;
+    }
+
+    private static OffsetFetchResponsePartitions answer(int partition, ShownOffset offset) {
+        return new OffsetFetchResponsePartitions()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(offset.offset())
+                .setCommittedLeaderEpoch(offset.leaderEpoch())
+                .setMetadata(offset.metadata())
+                .setErrorCode(offset.error().code());
+    }
+
+    private void fetchOfOne(Call call, OffsetFetchRequestData request) {
+        Stream<PartitionId> named = request.topics() == null
+                ? null
+                : request.topics().stream()
+                        .flatMap(topic -> partitions(topic.name(), Uuid.ZERO_UUID, topic.partitionIndexes()));
+        call.answerWith(ask(call, request.groupId(), named).thenApply(reply -> {
+            OffsetFetchResponseData response = new OffsetFetchResponseData();
+            SortedMap<PartitionId, ShownOffset> offsets = offsets(reply);
+            short code = KafkaErrors.code(call.api(), reply);
+            response.setErrorCode(code);
+            if (request.topics() == null) {
+                byTopic(offsets)
+                        .forEach((topic, partitions) -> response.topics()
+                                .add(new OffsetFetchResponseTopic()
+                                        .setName(topic.name())
+                                        .setPartitions(partitions.keySet().stream()
+                                                .map(partition ->
+                                                        answerOfOne(partition, partitions.get(partition), code))
+                                                .toList())));
+            } else {
+                request.topics()
+                        .forEach(topic -> response.topics()
+                                .add(new OffsetFetchResponseTopic()
+                                        .setName(topic.name())
+                                        .setPartitions(topic.partitionIndexes().stream()
+                                                .map(partition -> answerOfOne(
+                                                        partition,
+                                                        offset(
+                                                                offsets,
+                                                                cluster.topic(topic.name(), Uuid.ZERO_UUID),
+                                                                partition),
+                                                        code))
+                                                .toList())));
+            }
+            return response;
+        }));
+    }
+
+    private static OffsetFetchResponsePartition answerOfOne(int partition, ShownOffset offset, short code) {
+        return new OffsetFetchResponsePartition()
+                .setPartitionIndex(partition)
+                .setCommittedOffset(offset.offset())
+                .setCommittedLeaderEpoch(offset.leaderEpoch())
+                .setMetadata(offset.metadata())
+                .setErrorCode(code == 0 ? offset.error().code() : code);
+    }
+
+    /** What an answer has about one partition. */
+    private record ShownOffset(long offset, int leaderEpoch, String metadata, Errors error) {
+        static ShownOffset none(Errors error) {
+            return new ShownOffset(-1, -1, "", error);
+        }
+    }
+
+    private static SortedMap<PartitionId, ShownOffset> offsets(GroupReply reply) {
+        SortedMap<PartitionId, ShownOffset> shown = new TreeMap<>();
+        if (reply instanceof GroupReply.Offsets found) {
+            found.offsets()
+                    .forEach((partition, offset) -> shown.put(
+                            partition,
+                            new ShownOffset(offset.offset(), offset.leaderEpoch(), offset.metadata(), Errors.NONE)));
+            // A transaction may still replace these, so the client asks again.
+            found.unstable()
+                    .forEach(partition -> shown.put(partition, ShownOffset.none(Errors.UNSTABLE_OFFSET_COMMIT)));
+        }
+        return shown;
+    }
+
+    private static ShownOffset offset(
+            Map<PartitionId, ShownOffset> offsets, Optional<TopicImage> topic, int partition) {
+        return topic.filter(known -> partition >= 0)
+                .map(known -> offsets.get(new PartitionId(known.id(), partition)))
+                .orElse(ShownOffset.none(Errors.NONE));
+    }
+
+    /** A topic as an answer names it. */
+    private record Topic(String name, io.lograft.model.TopicId id) implements Comparable<Topic> {
+        @Override
+        public int compareTo(Topic other) {
+            return name.compareTo(other.name);
+        }
+    }
+
+    /** Offsets of topics that there are, in the order of their names. */
+    private SortedMap<Topic, SortedMap<Integer, ShownOffset>> byTopic(SortedMap<PartitionId, ShownOffset> offsets) {
+        SortedMap<Topic, SortedMap<Integer, ShownOffset>> topics = new TreeMap<>();
+        offsets.forEach((partition, offset) -> cluster.image()
+                .topic(partition.topic())
+                .ifPresent(topic -> topics.computeIfAbsent(new Topic(topic.name(), topic.id()), none -> new TreeMap<>())
+                        .put(partition.partition(), offset)));
+        return topics;
+    }
+}

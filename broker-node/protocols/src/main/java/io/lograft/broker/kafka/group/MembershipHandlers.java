@@ -1,0 +1,169 @@
+package io.lograft.broker.kafka.group;
+
+import io.lograft.broker.group.Bytes;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.GroupRequest;
+import io.lograft.broker.group.GroupRequest.MemberRef;
+import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.group.Timeouts;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Lets clients join groups, and leave them, by the protocol in which a member assigns. */
+public final class MembershipHandlers {
+    /** The first version that names several members. */
+    private static final int LEAVES_SEVERAL = 3;
+
+    /** The first version whose clients take an id before they join. */
+    private static final int ASKS_FOR_ID = 4;
+
+    private final GroupCoordination groups;
+    private final PromisedIds promised = new PromisedIds();
+
+    public MembershipHandlers(GroupCoordination groups) {
+        this.groups = groups;
+    }
+
+    private static String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    public void join(Call call) {
+        JoinGroupRequestData request = call.request();
+        if (request.sessionTimeoutMs() <= 0) {
+            // Only in the native API does 0 stand for the broker's default.
+            call.answer(notJoined(call, Errors.INVALID_SESSION_TIMEOUT.code(), request.memberId()));
+            return;
+        }
+        if (call.version() >= ASKS_FOR_ID
+                && request.memberId().isEmpty()
+                && KafkaFields.orEmpty(request.groupInstanceId()).isEmpty()) {
+            call.answer(notJoined(call, Errors.MEMBER_ID_REQUIRED.code(), promised.promise(call.clientId())));
+            return;
+        }
+        boolean isPromised = promised.redeem(request.memberId());
+        // The first version knows one time-out for both.
+        int rebalanceMs = request.rebalanceTimeoutMs() < 0 ? request.sessionTimeoutMs() : request.rebalanceTimeoutMs();
+        GroupRequest.Join join = new GroupRequest.Join(
+                request.groupId(),
+                new MemberIdentity(
+                        isPromised ? "" : request.memberId(),
+                        KafkaFields.orEmpty(request.groupInstanceId()),
+                        call.clientId(),
+                        call.connection().clientHost()),
+                new Timeouts(request.sessionTimeoutMs(), rebalanceMs),
+                request.protocolType(),
+                request.protocols().stream()
+                        .map(protocol -> new GroupRequest.Protocol(protocol.name(), Bytes.of(protocol.metadata())))
+                        .toList(),
+                isPromised ? request.memberId() : "");
+        call.answerWith(groups.handle(join, call.over()).thenApply(reply -> joined(call, request, reply)));
+    }
+
+    private static JoinGroupResponseData joined(Call call, JoinGroupRequestData request, GroupReply reply) {
+        if (!(reply instanceof GroupReply.Joined joined)) {
+            return notJoined(call, KafkaErrors.code(call.api(), reply), request.memberId());
+        }
+        JoinGroupResponseData response = new JoinGroupResponseData()
+                .setGenerationId(joined.generationId())
+                .setProtocolType(request.protocolType())
+                .setProtocolName(joined.protocolName())
+                .setLeader(joined.leaderId())
+                .setMemberId(joined.memberId());
+        if (call.version() >= 9) {
+            response.setSkipAssignment(joined.skipsAssignment());
+        }
+        for (GroupReply.JoinedMember member : joined.members()) {
+            response.members()
+                    .add(new JoinGroupResponseData.JoinGroupResponseMember()
+                            .setMemberId(member.memberId())
+                            .setGroupInstanceId(orNull(member.instanceId()))
+                            .setMetadata(member.metadata().toArray()));
+        }
+        return response;
+    }
+
+    private static JoinGroupResponseData notJoined(Call call, short error, String memberId) {
+        return new JoinGroupResponseData()
+                .setErrorCode(error)
+                .setMemberId(memberId)
+                .setLeader("")
+                .setProtocolName(call.version() >= 7 ? null : "");
+    }
+
+    public void sync(Call call) {
+        SyncGroupRequestData request = call.request();
+        GroupRequest.Sync sync = new GroupRequest.Sync(
+                request.groupId(),
+                new MemberRef(
+                        request.memberId(), KafkaFields.orEmpty(request.groupInstanceId()), request.generationId()),
+                request.assignments().stream()
+                        .map(assigned ->
+                                new GroupRequest.Assignment(assigned.memberId(), Bytes.of(assigned.assignment())))
+                        .toList());
+        call.answerWith(groups.handle(sync, call.over()).thenApply(reply -> {
+            SyncGroupResponseData response = new SyncGroupResponseData()
+                    .setProtocolType(request.protocolType())
+                    .setProtocolName(request.protocolName());
+            return reply instanceof GroupReply.Synced synced
+                    ? response.setAssignment(synced.assignment().toArray())
+                    : response.setErrorCode(KafkaErrors.code(call.api(), reply)).setAssignment(new byte[0]);
+        }));
+    }
+
+    public void heartbeat(Call call) {
+        HeartbeatRequestData request = call.request();
+        MemberRef member = new MemberRef(
+                request.memberId(), KafkaFields.orEmpty(request.groupInstanceId()), request.generationId());
+        call.answerWith(groups.handle(new GroupRequest.Heartbeat(request.groupId(), member), call.over())
+                .thenApply(reply -> new HeartbeatResponseData().setErrorCode(KafkaErrors.code(call.api(), reply))));
+    }
+
+    public void leave(Call call) {
+        LeaveGroupRequestData request = call.request();
+        if (call.version() < LEAVES_SEVERAL) {
+            call.answerWith(leave(call, request.groupId(), request.memberId(), "")
+                    .thenApply(code -> new LeaveGroupResponseData().setErrorCode(code)));
+            return;
+        }
+        List<CompletableFuture<LeaveGroupResponseData.MemberResponse>> left = new ArrayList<>();
+        for (LeaveGroupRequestData.MemberIdentity member : request.members()) {
+            left.add(leave(call, request.groupId(), member.memberId(), KafkaFields.orEmpty(member.groupInstanceId()))
+                    .thenApply(code -> new LeaveGroupResponseData.MemberResponse()
+                            .setMemberId(member.memberId())
+                            .setGroupInstanceId(member.groupInstanceId())
+                            .setErrorCode(code)));
+        }
+        call.answerWith(Call.all(left, MembershipHandlers::left));
+    }
+
+    /** Clients look for another coordinator only where the answer as a whole tells them to. */
+    private static LeaveGroupResponseData left(List<LeaveGroupResponseData.MemberResponse> members) {
+        for (LeaveGroupResponseData.MemberResponse member : members) {
+            Errors error = Errors.forCode(member.errorCode());
+            if (error == Errors.NOT_COORDINATOR) {
+                return new LeaveGroupResponseData().setErrorCode(error.code());
+            }
+        }
+        return new LeaveGroupResponseData().setMembers(members);
+    }
+
+    private CompletableFuture<Short> leave(Call call, String groupId, String memberId, String instanceId) {
+        return groups.handle(new GroupRequest.Leave(groupId, new MemberRef(memberId, instanceId, -1)), call.over())
+                .thenApply(reply -> KafkaErrors.code(call.api(), reply));
+    }
+}

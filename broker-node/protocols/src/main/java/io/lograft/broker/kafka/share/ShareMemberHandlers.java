@@ -1,0 +1,129 @@
+package io.lograft.broker.kafka.share;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.group.GroupOverview;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.group.MemberIdentity;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/** Serves the heartbeats of share consumers, and describes their groups. */
+public final class ShareMemberHandlers {
+    private final KafkaCluster cluster;
+    private final ShareGroups groups;
+
+    public ShareMemberHandlers(KafkaCluster cluster, ShareGroups groups) {
+        this.cluster = cluster;
+        this.groups = groups;
+    }
+
+    public void heartbeat(Call call) {
+        ShareGroupHeartbeatRequestData request = call.request();
+        MemberIdentity member = new MemberIdentity(
+                request.memberId(), "", call.clientId(), call.connection().clientHost());
+        call.answerWith(groups.heartbeat(
+                        request.groupId(),
+                        member,
+                        request.memberEpoch(),
+                        Optional.ofNullable(request.subscribedTopicNames()),
+                        WorkerKind.KAFKA)
+                .thenApply(reply -> answer(request, reply)));
+    }
+
+    private static ShareGroupHeartbeatResponseData answer(ShareGroupHeartbeatRequestData request, GroupReply reply) {
+        ShareGroupHeartbeatResponseData answer = new ShareGroupHeartbeatResponseData();
+        if (reply instanceof GroupReply.Refused refused) {
+            return answer.setErrorCode(KafkaErrors.code(ApiKeys.SHARE_GROUP_HEARTBEAT, refused))
+                    .setErrorMessage(refused.message());
+        }
+        answer.setMemberId(request.memberId()).setMemberEpoch(request.memberEpoch());
+        if (reply instanceof GroupReply.Assigned assigned) {
+            var assignment = new ShareGroupHeartbeatResponseData.Assignment();
+            byTopic(assigned.assignment())
+                    .forEach((topic, partitions) -> assignment
+                            .topicPartitions()
+                            .add(new ShareGroupHeartbeatResponseData.TopicPartitions()
+                                    .setTopicId(KafkaCluster.uuid(topic))
+                                    .setPartitions(partitions)));
+            answer.setMemberEpoch(assigned.memberEpoch())
+                    .setHeartbeatIntervalMs(assigned.heartbeatIntervalMs())
+                    .setAssignment(assignment);
+        }
+        return answer;
+    }
+
+    public void describe(Call call) {
+        ShareGroupDescribeRequestData request = call.request();
+        Caller caller = call.caller();
+        List<CompletableFuture<DescribedGroup>> described = request.groupIds().stream()
+                .distinct()
+                .map(group -> groups.describe(group).thenApply(reply -> described(group, reply, caller)))
+                .toList();
+        call.answerWith(Call.all(described, all -> new ShareGroupDescribeResponseData().setGroups(all)));
+    }
+
+    private DescribedGroup described(String groupId, GroupReply reply, Caller caller) {
+        DescribedGroup answer = new DescribedGroup().setGroupId(groupId);
+        if (reply instanceof GroupReply.Refused refused) {
+            return answer.setErrorCode(KafkaErrors.code(ApiKeys.SHARE_GROUP_DESCRIBE, refused))
+                    .setErrorMessage(refused.message());
+        }
+        GroupOverview group = ((GroupReply.Described) reply).description();
+        group.members().forEach(member -> answer.members().add(described(member, caller)));
+        return answer.setGroupState(group.state())
+                .setGroupEpoch(group.generation())
+                .setAssignmentEpoch(group.generation())
+                .setAssignorName(group.protocolName());
+    }
+
+    /** Leaves out the topics that the caller may not see. */
+    private ShareGroupDescribeResponseData.Member described(GroupOverview.Member member, Caller caller) {
+        var assignment = new ShareGroupDescribeResponseData.Assignment();
+        byTopic(member.target())
+                .forEach((id, partitions) -> cluster.image()
+                        .topic(id)
+                        .filter(topic -> caller.maySee(topic.name()))
+                        .ifPresent(topic -> assignment
+                                .topicPartitions()
+                                .add(new ShareGroupDescribeResponseData.TopicPartitions()
+                                        .setTopicId(KafkaCluster.uuid(id))
+                                        .setTopicName(topic.name())
+                                        .setPartitions(partitions))));
+        return new ShareGroupDescribeResponseData.Member()
+                .setMemberId(member.identity().memberId())
+                .setMemberEpoch(member.memberEpoch())
+                .setClientId(member.identity().clientId())
+                .setClientHost("/" + member.identity().clientHost())
+                .setSubscribedTopicNames(member.subscription().topics().stream()
+                        .filter(caller::maySee)
+                        .toList())
+                .setAssignment(assignment);
+    }
+
+    private static Map<TopicId, List<Integer>> byTopic(Collection<PartitionId> partitions) {
+        return partitions.stream()
+                .sorted()
+                .collect(Collectors.groupingBy(
+                        PartitionId::topic,
+                        TreeMap::new,
+                        Collectors.mapping(PartitionId::partition, Collectors.toList())));
+    }
+}

@@ -1,0 +1,255 @@
+package io.lograft.broker.kafka.share;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.group.GroupReply;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.service.QueueCoordination.QueueTopics;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Shows, sets and deletes the start offsets of share groups. The group's coordinator is asked, and takes each command to
+ * the leader of its partition.
+ */
+public final class ShareOffsetHandlers {
+    /** The first version whose descriptions have the lag (KIP-1226). */
+    private static final int WITH_LAG = 1;
+
+    private final KafkaCluster cluster;
+    private final ShareGroups groups;
+    private final QueueCoordination queues;
+
+    public ShareOffsetHandlers(KafkaCluster cluster, ShareGroups groups) {
+        this.cluster = cluster;
+        this.groups = groups;
+        this.queues = groups.queues();
+    }
+
+    public void describe(Call call) {
+        DescribeShareGroupOffsetsRequestData request = call.request();
+        List<CompletableFuture<DescribeShareGroupOffsetsResponseGroup>> described = request.groups().stream()
+                .map(asked -> groups.describe(asked.groupId()).thenCompose(reply -> describe(call, asked, reply)))
+                .toList();
+        call.answerWith(Call.all(described, all -> new DescribeShareGroupOffsetsResponseData().setGroups(all)));
+    }
+
+    /** As in Kafka, a group that does not exist has no offsets, which is no error. */
+    private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
+            Call call, DescribeShareGroupOffsetsRequestGroup asked, GroupReply group) {
+        String queue = asked.groupId();
+        var answer = new DescribeShareGroupOffsetsResponseGroup().setGroupId(queue);
+        if (group instanceof GroupReply.Refused refused && refused.code() != ErrorCode.UNKNOWN_GROUP) {
+            return CompletableFuture.completedFuture(
+                    answer.setErrorCode(KafkaErrors.code(call.api(), refused)).setErrorMessage(refused.message()));
+        }
+        if (asked.topics() != null) {
+            return Call.all(
+                    asked.topics().stream()
+                            .map(topic -> describe(call, queue, topic.topicName(), topic.partitions()))
+                            .toList(),
+                    answer::setTopics);
+        }
+        if (group instanceof GroupReply.Refused) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        return queues.topics(queue).thenCompose(known -> {
+            answer.setErrorCode(KafkaErrors.code(call.api(), known.error())).setErrorMessage(orNull(known.message()));
+            return Call.all(
+                    known.topics().stream()
+                            .filter(call.caller()::maySee)
+                            .flatMap(name -> cluster.image().topic(name).stream())
+                            .map(topic -> describe(
+                                    call,
+                                    queue,
+                                    topic.name(),
+                                    IntStream.range(0, topic.partitions().size())
+                                            .boxed()
+                                            .toList()))
+                            .toList(),
+                    answer::setTopics);
+        });
+    }
+
+    private CompletableFuture<DescribeShareGroupOffsetsResponseTopic> describe(
+            Call call, String queue, String topic, List<Integer> partitions) {
+        Optional<Refusal> denial = call.caller().refusal(Operation.DESCRIBE, Resource.topic(topic));
+        List<CompletableFuture<DescribeShareGroupOffsetsResponsePartition>> described = partitions.stream()
+                .distinct()
+                .map(number -> command(queue, topic, number, denial, new QueueCommand.Describe())
+                        .thenApply(report -> described(call, topic, number, report)))
+                .toList();
+        return Call.all(
+                described,
+                all -> new DescribeShareGroupOffsetsResponseTopic()
+                        .setTopicName(topic)
+                        .setTopicId(idOf(topic, denial))
+                        .setPartitions(all));
+    }
+
+    private DescribeShareGroupOffsetsResponsePartition described(
+            Call call, String topic, int number, QueueReport report) {
+        QueueStatus status = report.status();
+        // Kafka's admin client expects -1 for a partition that does not exist.
+        ErrorCode error = report.error() == ErrorCode.UNKNOWN_PARTITION ? ErrorCode.NONE : report.error();
+        int leaderEpoch = cluster.image()
+                .partition(cluster.partition(topic, Uuid.ZERO_UUID, number))
+                .filter(partition -> status.isStarted())
+                .map(PartitionImage::leaderEpoch)
+                .orElse(-1);
+        return new DescribeShareGroupOffsetsResponsePartition()
+                .setPartitionIndex(number)
+                .setStartOffset(status.startOffset())
+                .setLeaderEpoch(leaderEpoch)
+                .setLag(status.isStarted() && call.version() >= WITH_LAG ? status.lag() : -1)
+                .setErrorCode(KafkaErrors.code(call.api(), error))
+                .setErrorMessage(error == ErrorCode.NONE ? null : report.message());
+    }
+
+    /** Creates the group if it is missing, so that a queue can be given its start before its first member. */
+    public void alter(Call call) {
+        AlterShareGroupOffsetsRequestData request = call.request();
+        String queue = request.groupId();
+        Function<GroupReply.Refused, AlterShareGroupOffsetsResponseData> refusal =
+                refused -> new AlterShareGroupOffsetsResponseData()
+                        .setErrorCode(KafkaErrors.code(call.api(), refused))
+                        .setErrorMessage(refused.message());
+        call.answerWith(groups.create(queue)
+                .thenCompose(created -> created instanceof GroupReply.Refused refused
+                        ? CompletableFuture.completedFuture(refusal.apply(refused))
+                        : groups.whileEmpty(queue, () -> alter(call, request), refusal)));
+    }
+
+    private CompletableFuture<AlterShareGroupOffsetsResponseData> alter(
+            Call call, AlterShareGroupOffsetsRequestData request) {
+        return Call.all(
+                request.topics().stream()
+                        .map(topic -> alter(call, request.groupId(), topic))
+                        .toList(),
+                all -> {
+                    var answer = new AlterShareGroupOffsetsResponseData();
+                    all.forEach(altered -> answer.responses().add(altered));
+                    return answer;
+                });
+    }
+
+    private CompletableFuture<AlterShareGroupOffsetsResponseTopic> alter(
+            Call call, String queue, AlterShareGroupOffsetsRequestTopic asked) {
+        String topic = asked.topicName();
+        Optional<Refusal> denial = call.caller().refusal(Operation.READ, Resource.topic(topic));
+        List<CompletableFuture<AlterShareGroupOffsetsResponsePartition>> altered = asked.partitions().stream()
+                .map(partition -> command(
+                                queue,
+                                topic,
+                                partition.partitionIndex(),
+                                denial,
+                                new QueueCommand.Reset(partition.startOffset()))
+                        .thenApply(report -> new AlterShareGroupOffsetsResponsePartition()
+                                .setPartitionIndex(partition.partitionIndex())
+                                .setErrorCode(KafkaErrors.code(call.api(), report.error()))
+                                .setErrorMessage(orNull(report.message()))))
+                .toList();
+        return Call.all(
+                altered,
+                all -> new AlterShareGroupOffsetsResponseTopic()
+                        .setTopicName(topic)
+                        .setTopicId(idOf(topic, denial))
+                        .setPartitions(all));
+    }
+
+    public void delete(Call call) {
+        DeleteShareGroupOffsetsRequestData request = call.request();
+        Map<String, Optional<Refusal>> denials = new LinkedHashMap<>();
+        request.topics()
+                .forEach(topic -> denials.computeIfAbsent(
+                        topic.topicName(), name -> call.caller().refusal(Operation.READ, Resource.topic(name))));
+        List<String> allowed = denials.keySet().stream()
+                .filter(name -> denials.get(name).isEmpty())
+                .toList();
+        call.answerWith(groups.whileEmpty(
+                        request.groupId(),
+                        () -> queues.delete(request.groupId(), Optional.of(allowed)),
+                        refused -> new QueueTopics(refused.code(), refused.message(), List.of()))
+                .thenApply(outcome -> deleted(call, denials, outcome)));
+    }
+
+    private DeleteShareGroupOffsetsResponseData deleted(
+            Call call, Map<String, Optional<Refusal>> denials, QueueTopics outcome) {
+        var answer = new DeleteShareGroupOffsetsResponseData();
+        if (outcome.error() != ErrorCode.NONE) {
+            answer.setErrorCode(KafkaErrors.code(call.api(), outcome.error())).setErrorMessage(outcome.message());
+        }
+        denials.forEach((topic, denial) -> {
+            var result = new DeleteShareGroupOffsetsResponseTopic()
+                    .setTopicName(topic)
+                    .setTopicId(idOf(topic, denial));
+            if (denial.isPresent()) {
+                result.setErrorCode(KafkaErrors.code(call.api(), denial.get().code()))
+                        .setErrorMessage(denial.get().message());
+            } else if (outcome.error() == ErrorCode.NONE && !outcome.topics().contains(topic)) {
+                result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
+                        .setErrorMessage("the share group has no offsets of this topic");
+            }
+            answer.responses().add(result);
+        });
+        return answer;
+    }
+
+    private CompletableFuture<QueueReport> command(
+            String queue, String topic, int number, Optional<Refusal> denial, QueueCommand command) {
+        if (denial.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    QueueReport.refused(denial.get().code(), denial.get().message()));
+        }
+        PartitionId partition = cluster.partition(topic, Uuid.ZERO_UUID, number);
+        return cluster.image().partition(partition).isPresent()
+                ? queues.command(queue, partition, command)
+                : CompletableFuture.completedFuture(
+                        QueueReport.refused(ErrorCode.UNKNOWN_PARTITION, "there is no such topic or partition"));
+    }
+
+    /** A denied caller does not learn whether the topic exists. */
+    private Uuid idOf(String topic, Optional<Refusal> denial) {
+        return cluster.image()
+                .topic(topic)
+                .filter(known -> denial.isEmpty())
+                .map(known -> KafkaCluster.uuid(known.id()))
+                .orElse(Uuid.ZERO_UUID);
+    }
+
+    private static String orNull(String message) {
+        return message.isEmpty() ? null : message;
+    }
+}

@@ -1,0 +1,74 @@
+package io.lograft.broker.kafka.share;
+
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The partitions that one member fetches from this broker, and the worker that holds its records. Safe for use by
+ * several threads, because a client may use a session over a second connection.
+ */
+final class ShareSession {
+    private final QueueWorker worker;
+    private final long connection;
+    private final Set<PartitionId> partitions = new LinkedHashSet<>();
+
+    /** The topics of which the member has got records. */
+    private final Set<TopicId> served = new HashSet<>();
+
+    private int nextEpoch = 1;
+
+    /** {@code connection} is the number of the one that opens the session, and whose end closes it. */
+    ShareSession(QueueWorker worker, long connection) {
+        this.worker = worker;
+        this.connection = connection;
+    }
+
+    QueueWorker worker() {
+        return worker;
+    }
+
+    long connection() {
+        return connection;
+    }
+
+    boolean belongsTo(Call call) {
+        return call.connection().number() == connection;
+    }
+
+    /** Starts at the first epoch again. The member keeps its records. */
+    synchronized void restart() {
+        nextEpoch = 1;
+        partitions.clear();
+    }
+
+    /** False if this is not the epoch of the session's next request. */
+    synchronized boolean advance(int epoch) {
+        if (epoch != nextEpoch) {
+            return false;
+        }
+        nextEpoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        return true;
+    }
+
+    /** Returns all partitions of the session after the change. */
+    synchronized List<PartitionId> update(Collection<PartitionId> added, Collection<PartitionId> forgotten) {
+        partitions.addAll(added);
+        forgotten.forEach(partitions::remove);
+        return List.copyOf(partitions);
+    }
+
+    synchronized void noteServed(TopicId topic) {
+        served.add(topic);
+    }
+
+    synchronized boolean wasServed(TopicId topic) {
+        return served.contains(topic);
+    }
+}

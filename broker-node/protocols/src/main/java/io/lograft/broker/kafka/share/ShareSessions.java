@@ -1,0 +1,120 @@
+package io.lograft.broker.kafka.share;
+
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.metadata.setting.SettingTable;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The share sessions of this broker, one for each group and member. A session ends when its member closes it, opens
+ * another over a new connection, or loses the connection. Its records are released then. Safe for use by several
+ * threads.
+ */
+final class ShareSessions {
+    static final int OPENING = 0;
+    static final int CLOSING = -1;
+
+    /** A client has one member for each connection. The limit keeps one connection from taking all sessions. */
+    static final int OF_CONNECTION_MAX = 100;
+
+    private final QueueCoordination queues;
+    private final Map<Key, ShareSession> sessions = new HashMap<>();
+
+    /** By the number of the connection; it stays here, even without sessions, until it ends. */
+    private final Map<Long, Set<Key>> ofConnections = new HashMap<>();
+
+    record Key(String group, String member) {}
+
+    /** The answer to a request's epoch. */
+    sealed interface Entry {}
+
+    record Admitted(ShareSession session) implements Entry {}
+
+    record Rejected(Errors error, String message) implements Entry {}
+
+    ShareSessions(QueueCoordination queues) {
+        this.queues = queues;
+    }
+
+    /** Finds or opens the session of a request, and counts the request. */
+    synchronized Entry enter(Call call, Key key, int epoch) {
+        ShareSession session = sessions.get(key);
+        // The last requests of a connection that has ended must not touch the session that the member has opened since.
+        boolean isOutdated =
+                !call.connection().isOpen() && (epoch == OPENING || session == null || !session.belongsTo(call));
+        if (isOutdated || (session == null && epoch != OPENING)) {
+            return new Rejected(Errors.SHARE_SESSION_NOT_FOUND, "the member has no share session with this broker");
+        }
+        if (epoch == OPENING) {
+            return open(call, key);
+        }
+        return epoch == CLOSING || session.advance(epoch)
+                ? new Admitted(session)
+                : new Rejected(
+                        Errors.INVALID_SHARE_SESSION_EPOCH, epoch + " is not the next epoch of the share session");
+    }
+
+    private Entry open(Call call, Key key) {
+        ShareSession former = sessions.get(key);
+        if (former != null && former.belongsTo(call)) {
+            former.restart();
+            return new Admitted(former);
+        }
+        if (former != null) {
+            // The answers on the old connection may be lost, and their records with them.
+            var _ = close(key, former);
+        }
+
+        long connection = call.connection().number();
+        int sessionsMax = queues.setting(key.group(), SettingTable.SHARE_SESSIONS_MAX);
+        if (sessions.size() >= sessionsMax) {
+            return new Rejected(
+                    Errors.SHARE_SESSION_LIMIT_REACHED,
+                    "the broker has all its share sessions in use: group.share.max.share.sessions is " + sessionsMax);
+        }
+        if (!ofConnections.containsKey(connection)) {
+            ofConnections.put(connection, new HashSet<>());
+            var _ = call.connection().ended().thenRun(() -> connectionEnded(connection));
+        }
+        if (ofConnections.get(connection).size() >= OF_CONNECTION_MAX) {
+            return new Rejected(
+                    Errors.SHARE_SESSION_LIMIT_REACHED,
+                    "a connection has at most " + OF_CONNECTION_MAX + " share sessions");
+        }
+        ShareSession session = new ShareSession(
+                queues.open(key.group(), key.member(), WorkerKind.KAFKA, QueueWorker.Listener.NONE), connection);
+        sessions.put(key, session);
+        ofConnections.get(connection).add(key);
+        return new Admitted(session);
+    }
+
+    /** Completes once the session's records are released. A newer session of the member stays. */
+    synchronized CompletableFuture<Void> close(Key key, ShareSession session) {
+        if (!sessions.remove(key, session)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ofConnections.get(session.connection()).remove(key);
+        return session.worker().close();
+    }
+
+    /** For a caller who has lost a right. Another user's request cannot end the session in this way. */
+    synchronized void closeOwn(Call call, Key key) {
+        ShareSession session = sessions.get(key);
+        if (session != null && session.belongsTo(call)) {
+            var _ = close(key, session);
+        }
+    }
+
+    private synchronized void connectionEnded(long connection) {
+        for (Key key : ofConnections.remove(connection)) {
+            var _ = sessions.remove(key).worker().close();
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.lograft.broker.kafka.transaction;
+
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Refusal;
+import io.lograft.broker.kafka.connection.Call;
+import io.lograft.broker.kafka.mapping.KafkaCluster;
+import io.lograft.broker.kafka.mapping.KafkaErrors;
+import io.lograft.broker.kafka.mapping.KafkaFields;
+import io.lograft.broker.participant.Participant;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Serves what a transactional producer asks of its coordinator. */
+public final class TransactionHandlers {
+    private final KafkaCluster cluster;
+    private final TransactionCoordination transactions;
+    private final TransactionRefusals refusals = new TransactionRefusals();
+
+    public TransactionHandlers(KafkaCluster cluster, TransactionCoordination transactions) {
+        this.cluster = cluster;
+        this.transactions = transactions;
+    }
+
+    /** For an InitProducerId that has a transactional id. */
+    public void init(Call call) {
+        InitProducerIdRequestData request = call.request();
+        Optional<ProducerEpoch> present = request.producerId() < 0
+                ? Optional.empty()
+                : Optional.of(new ProducerEpoch(request.producerId(), request.producerEpoch()));
+        CompletableFuture<TransactionReply> reply = present.isPresent() == (request.producerEpoch() >= 0)
+                ? transactions.init(request.transactionalId(), request.transactionTimeoutMs(), present)
+                : CompletableFuture.completedFuture(new TransactionReply.Refused(
+                        ErrorCode.INVALID_REQUEST, "a producer id and its epoch must be sent together"));
+        call.answerWith(reply.thenApply(done -> {
+            if (done instanceof TransactionReply.Refused refused && refused.code() == ErrorCode.INVALID_REQUEST) {
+                // The response has no message, and the code does not tell which limit was reached.
+                refusals.refused(call, refused.message());
+            }
+            return new InitProducerIdResponseData()
+                    .setErrorCode(code(call, done))
+                    .setProducerId(granted(done).producerId())
+                    .setProducerEpoch(granted(done).epoch());
+        }));
+    }
+
+    /** Adds all partitions or none, as clients expect. */
+    public void addPartitions(Call call) {
+        AddPartitionsToTxnResponseData response = new AddPartitionsToTxnResponseData();
+        if (call.version() >= KafkaFields.ADDS_OF_BROKERS) {
+            call.answer(response.setErrorCode(Errors.INVALID_REQUEST.code()));
+            return;
+        }
+        AddPartitionsToTxnRequestData request = call.request();
+        List<Participant> participants = new ArrayList<>();
+        List<AddPartitionsToTxnPartitionResult> accepted = new ArrayList<>();
+        boolean isAnyRefused = false;
+        for (AddPartitionsToTxnTopic topic : request.v3AndBelowTopics()) {
+            AddPartitionsToTxnTopicResult results = new AddPartitionsToTxnTopicResult().setName(topic.name());
+            Optional<Refusal> denial = call.caller().refusal(Operation.WRITE, Resource.topic(topic.name()));
+            Optional<TopicImage> known = cluster.image().topic(topic.name());
+            for (int number : topic.partitions()) {
+                AddPartitionsToTxnPartitionResult result =
+                        new AddPartitionsToTxnPartitionResult().setPartitionIndex(number);
+                results.resultsByPartition().add(result);
+                if (denial.isPresent()
+                        || number < 0
+                        || known.flatMap(found -> found.partition(number)).isEmpty()) {
+                    isAnyRefused = true;
+                    result.setPartitionErrorCode(KafkaErrors.code(
+                            call.api(), denial.map(Refusal::code).orElse(ErrorCode.UNKNOWN_PARTITION)));
+                } else {
+                    accepted.add(result);
+                    participants.add(new Participant.Partition(
+                            new PartitionId(known.orElseThrow().id(), number)));
+                }
+            }
+            response.resultsByTopicV3AndBelow().add(results);
+        }
+        ProducerEpoch producer = new ProducerEpoch(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch());
+        CompletableFuture<Short> outcome = isAnyRefused
+                ? CompletableFuture.completedFuture(Errors.OPERATION_NOT_ATTEMPTED.code())
+                : transactions
+                        .add(
+                                request.v3AndBelowTransactionalId(),
+                                producer,
+                                participants,
+                                call.connection().number())
+                        .thenApply(reply -> code(call, reply));
+        call.answerWith(outcome.thenApply(code -> {
+            accepted.forEach(result -> result.setPartitionErrorCode(code));
+            return response;
+        }));
+    }
+
+    public void addOffsets(Call call) {
+        AddOffsetsToTxnRequestData request = call.request();
+        call.answerWith(transactions
+                .add(
+                        request.transactionalId(),
+                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                        List.of(new Participant.Group(request.groupId())),
+                        call.connection().number())
+                .thenApply(reply -> new AddOffsetsToTxnResponseData().setErrorCode(code(call, reply))));
+    }
+
+    public void end(Call call) {
+        EndTxnRequestData request = call.request();
+        transactions
+                .end(
+                        request.transactionalId(),
+                        new ProducerEpoch(request.producerId(), request.producerEpoch()),
+                        request.committed() ? Outcome.COMMIT : Outcome.ABORT,
+                        KafkaFields.flow(call.api(), call.version()),
+                        call.connection().number())
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        call.connection().fail(failure);
+                    } else if (reply instanceof TransactionReply.Overtaken) {
+                        call.connection()
+                                .end("its EndTxn may be late, as a newer connection has begun the open transaction");
+                    } else {
+                        call.answer(new EndTxnResponseData()
+                                .setErrorCode(code(call, reply))
+                                .setProducerId(granted(reply).producerId())
+                                .setProducerEpoch(granted(reply).epoch()));
+                    }
+                });
+    }
+
+    /** The protocol has -1 for both if the request was refused. */
+    private static ProducerEpoch granted(TransactionReply reply) {
+        return reply instanceof TransactionReply.Granted granted
+                ? granted.producer()
+                : new ProducerEpoch(-1, (short) -1);
+    }
+
+    static short code(Call call, TransactionReply reply) {
+        return reply instanceof TransactionReply.Refused refused
+                ? KafkaErrors.inVersion(call.api(), call.version(), KafkaErrors.code(call.api(), refused.code()))
+                : Errors.NONE.code();
+    }
+}

@@ -1,0 +1,157 @@
+package io.lograft.broker.api.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.lograft.broker.api.Failures;
+import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.SlowSource;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.FetchPosition;
+import io.lograft.proto.v1.FetchRequest;
+import io.lograft.proto.v1.FetchResponse;
+import io.lograft.proto.v1.FetchedPartition;
+import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A stream that reads a partition with four records that cannot be read at once. */
+final class FetchSessionTest {
+    private final FuzzedBroker broker = new FuzzedBroker();
+    private final SlowSource source = new SlowSource();
+    private final List<FetchedPartition> received = new ArrayList<>();
+    private final FetchSession session = new FetchSession(
+            new FetchSession.Environment(
+                    broker.reader(new NothingElse(), source),
+                    new NothingElse(),
+                    BrokerMetrics.NONE,
+                    ReadBuffers.onHeap(),
+                    new FetchBacklog(1 << 30)),
+            broker.loop(),
+            new ReadyClient());
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void batchesArePushedWhenTheyArrive() {
+        send(assign(FuzzedBroker.LED, 0, 1));
+        send(FetchRequest.newBuilder());
+        assertThat(received).isEmpty();
+        assertThat(source.preparations()).isEqualTo(1);
+
+        source.arrive();
+        broker.settle();
+        assertThat(received).singleElement().satisfies(pushed -> {
+            assertThat(pushed.getRecords().size()).isEqualTo(2 * FuzzedBroker.batch().length);
+            assertThat(pushed.getHighWatermark()).isEqualTo(4);
+        });
+    }
+
+    @Test
+    void aClientThatSeeksMeanwhileGetsOnlyItsNewPosition() {
+        send(assign(FuzzedBroker.LED, 0, 1));
+        send(assign(FuzzedBroker.LED, 2, 2));
+        source.arrive();
+        broker.settle();
+        assertThat(received).singleElement().satisfies(pushed -> {
+            assertThat(pushed.getNumber()).isEqualTo(2);
+            assertThat(pushed.getRecords().size()).isEqualTo(FuzzedBroker.batch().length);
+        });
+    }
+
+    @Test
+    void aLaterFailureIsTold() {
+        send(assign(FuzzedBroker.LED, 0, 1));
+        source.fail("the bucket is gone");
+        broker.settle();
+        assertThat(received)
+                .extracting(FetchedPartition::getFailure)
+                .containsExactly(Failures.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "orders-0: the bucket is gone"));
+    }
+
+    @Test
+    void allRefusalsAreToldWhileAnotherPartitionWaits() {
+        send(assign(FuzzedBroker.FOLLOWED, 0, 1)
+                .mergeFrom(assign(FuzzedBroker.REFILLED, 0, 2).build())
+                .mergeFrom(assign(FuzzedBroker.LED, 0, 3).build()));
+        assertThat(received)
+                .allMatch(FetchedPartition::hasFailure)
+                .extracting(FetchedPartition::getPartition)
+                .containsExactlyInAnyOrder(1, 2);
+    }
+
+    private static FetchRequest.Builder assign(PartitionId partition, long offset, int number) {
+        return FetchRequest.newBuilder()
+                .addAssign(FetchPosition.newBuilder()
+                        .setTopicId(WireBytes.topicId(partition.topic()))
+                        .setPartition(partition.partition())
+                        .setOffset(offset)
+                        .setNumber(number)
+                        .setCurrentLeaderEpoch(-1)
+                        .setLastReadEpoch(-1));
+    }
+
+    private void send(FetchRequest.Builder request) {
+        session.onNext(request.setCreditBytes(1 << 20).build());
+        broker.settle();
+    }
+
+    /** Takes all that it is sent. */
+    private final class ReadyClient extends ServerCallStreamObserver<FetchResponse> {
+        @Override
+        public void onNext(FetchResponse response) {
+            received.addAll(response.getPartitionsList());
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            throw new AssertionError(failure);
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public void setOnCancelHandler(Runnable handler) {}
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {}
+
+        @Override
+        public void setOnReadyThreshold(int bytes) {}
+
+        @Override
+        public void setCompression(String compression) {}
+
+        @Override
+        public void setMessageCompression(boolean isOn) {}
+
+        @Override
+        public void disableAutoRequest() {}
+
+        @Override
+        public void disableAutoInboundFlowControl() {}
+
+        @Override
+        public void request(int count) {}
+    }
+}

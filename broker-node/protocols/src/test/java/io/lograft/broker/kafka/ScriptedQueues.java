@@ -1,0 +1,130 @@
+package io.lograft.broker.kafka;
+
+import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.QueueStatus;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.service.QueueCoordination;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Queues that write down what the front asks of them, and answer as the test says. For one thread. */
+public final class ScriptedQueues implements QueueCoordination {
+    /** Workers are numbered from 1, in the order of their opening. */
+    public final List<String> calls = new ArrayList<>();
+
+    public final List<Demand> demands = new ArrayList<>();
+    public final Map<Setting<?>, String> settings = new HashMap<>();
+    public QueueTopics topics = new QueueTopics(ErrorCode.NONE, "", List.of(ServedBroker.TOPIC));
+    public QueueStatus status = QueueStatus.NOT_STARTED;
+
+    /** The answer to each demand. Without one, a demand waits until it is ended. */
+    public Optional<List<Acquired>> records = Optional.of(List.of());
+
+    private int workerCount;
+
+    @Override
+    public QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener) {
+        return new Worker(++workerCount);
+    }
+
+    @Override
+    public CompletableFuture<QueueReport> command(String queue, PartitionId partition, QueueCommand command) {
+        calls.add(command + " " + partition.partition());
+        return CompletableFuture.completedFuture(QueueReport.of(status));
+    }
+
+    @Override
+    public CompletableFuture<QueueTopics> topics(String queue) {
+        return CompletableFuture.completedFuture(topics);
+    }
+
+    @Override
+    public CompletableFuture<QueueTopics> delete(String queue, Optional<List<String>> names) {
+        calls.add("delete " + names.map(Object::toString).orElse("all"));
+        return topics(queue);
+    }
+
+    @Override
+    public QueuePolicy policy(String queue) {
+        throw new AssertionError("Kafka's front reads single settings");
+    }
+
+    @Override
+    public <T> T setting(String queue, Setting<T> setting) {
+        return setting.read(settings.getOrDefault(setting, setting.defaultText().orElseThrow()));
+    }
+
+    private final class Worker implements QueueWorker {
+        private final int number;
+        private CompletableFuture<List<Acquired>> waiting = new CompletableFuture<>();
+
+        Worker(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public CompletableFuture<List<Acquired>> acquire(Demand demand) {
+            calls.add(number + " acquire");
+            demands.add(demand);
+            waiting = new CompletableFuture<>();
+            records.filter(any -> !demand.partitions().isEmpty()).ifPresent(waiting::complete);
+            if (demand.partitions().isEmpty()) {
+                stopWaiting();
+            }
+            return waiting;
+        }
+
+        @Override
+        public void stopWaiting() {
+            waiting.complete(List.of());
+        }
+
+        @Override
+        public CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements) {
+            calls.add(number + " settle"
+                    + settlements.stream()
+                            .map(one -> " " + one.first() + "-" + one.last() + ":" + one.kind())
+                            .collect(Collectors.joining()));
+            return CompletableFuture.completedFuture(Settled.OK);
+        }
+
+        @Override
+        public CompletableFuture<Void> close() {
+            calls.add(number + " close");
+            stopWaiting();
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<List<PartitionId>> awaitWork(List<PartitionId> partitions, long waitMs) {
+            throw new AssertionError("Kafka's clients grant no credit");
+        }
+
+        @Override
+        public CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets) {
+            throw new AssertionError("Kafka's clients reclaim no leases");
+        }
+    }
+
+    @Override
+    public CompletableFuture<QueueReport> restoreRedrive(String queue, PartitionId letters, LetterPlace next) {
+        throw new AssertionError("no request of a client restores a queue");
+    }
+}

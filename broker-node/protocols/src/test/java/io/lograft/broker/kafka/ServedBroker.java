@@ -1,0 +1,360 @@
+package io.lograft.broker.kafka;
+
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.fuzz.FuzzedDirectories;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.fuzz.FuzzedState;
+import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.classic.ClassicGroup;
+import io.lograft.broker.group.consumer.ConsumerGroup;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.group.share.ShareGroup;
+import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.queue.service.DeadLetterTopics;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.service.AccessChanges;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.LeaderWaits;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.LocalReplicas;
+import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.ProduceLimits;
+import io.lograft.broker.service.RuntimeChanges;
+import io.lograft.broker.service.SettingSources;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.transaction.TransactionSettings;
+import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.validation.ProduceRules;
+import io.lograft.metadata.command.BrokerAddress;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.model.SettingValue;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+
+/** Kafka's protocol in front of the replicas of a {@link FuzzedBroker}. */
+public final class ServedBroker implements AutoCloseable {
+    public static final String TOPIC = "orders";
+
+    private static final int TRANSACTION_ROUNDS = 12;
+
+    private final FuzzedBroker broker = new FuzzedBroker();
+    private final FuzzedMetadata metadata = new FuzzedMetadata();
+    private final List<Submitted> submitted = new ArrayList<>();
+    private final ScriptedQueues queues = new ScriptedQueues();
+    private final KafkaService service;
+    private GroupCoordinators coordinators;
+    private LeaderWaits leaderWaits = LeaderWaits.NONE;
+    private int leaderEpoch = FuzzedBroker.LEADER_EPOCH;
+
+    /** A command of a request about topics, with the time that it was given. */
+    public record Submitted(MetadataCommand command, long timeoutMs) {}
+
+    public ServedBroker() {
+        this(64 << 20);
+    }
+
+    /** With so much memory for requests, and as much for fetched records. */
+    public ServedBroker(long memoryBytes) {
+        this(memoryBytes, ReadSource.LOCAL);
+    }
+
+    /** Its fetches read from this source. */
+    public ServedBroker(long memoryBytes, ReadSource source) {
+        service = service(memoryBytes, source, SecurityMode.OPEN);
+    }
+
+    public ServedBroker(SecurityMode mode) {
+        service = service(64 << 20, ReadSource.LOCAL, mode);
+    }
+
+    public void waitBy(LeaderWaits waits) {
+        leaderWaits = waits;
+    }
+
+    public ScriptedQueues queues() {
+        return queues;
+    }
+
+    public FuzzedMetadata metadata() {
+        return metadata;
+    }
+
+    private KafkaService service(long memoryBytes, ReadSource source, SecurityMode mode) {
+        metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
+        metadata.topic(FuzzedBroker.TOPIC, TOPIC, 3);
+        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        ClusterState state = new FuzzedState(metadata);
+        coordinators = new GroupCoordinators(
+                broker.loops(),
+                () -> true,
+                metadata::image,
+                GroupSettings.DEFAULT,
+                ServedBroker::group,
+                (reader, topic) -> true);
+        broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
+        CoordinatorTopic offsetsTopic = topic(InternalTopic.OFFSETS);
+        TransactionCoordinators transactions = TransactionCoordinators.attach(
+                new TransactionCoordinators.Cluster(
+                        state.self(),
+                        metadata::image,
+                        barrier::pass,
+                        other -> Optional.empty(),
+                        topic(InternalTopic.TRANSACTIONS),
+                        offsetsTopic),
+                new TransactionCoordinators.Local(
+                        broker.registry(), broker.coordinators(), coordinators, broker.loops(), () -> true),
+                TransactionSettings.DEFAULT);
+        AtomicLong producerIds = new AtomicLong();
+        SettingSources settings =
+                new SettingSources(state.self(), Map.of("log.retention.ms", new SettingValue("1s", "--set")));
+        GroupCoordination groups = new GroupCoordination(coordinators, offsetsTopic, barrier);
+        return new KafkaService(
+                new KafkaService.Parts(
+                        state,
+                        known -> known.id().equals(state.self())
+                                ? List.of(new BrokerAddress("localhost", 9092, ""))
+                                : known.kafkaAddresses(),
+                        new LocalReplicas(broker.registry(), this::leadership),
+                        partitions -> leaderWaits.before(partitions),
+                        new ProduceIntake.Environment(broker.registry(), this::leadership, broker.loops()),
+                        new ProduceLimits(1 << 16, 1 << 20, 60_000, 60_000),
+                        () -> CompletableFuture.completedFuture(7L),
+                        broker.reader(new Cluster(), source),
+                        new LeaderOffsets(broker.registry(), this::leadership, barrier, broker.loop()),
+                        new LeaderDeletions(state, broker.registry(), this::leadership, barrier),
+                        groups,
+                        new ShareGroups(groups, queues),
+                        new TransactionCoordination(
+                                transactions,
+                                coordinators,
+                                broker.registry(),
+                                () -> CompletableFuture.completedFuture(producerIds.incrementAndGet()),
+                                metadata::image),
+                        new PartitionChanges(state, metadata::submit),
+                        new QuorumReader(new LoneVoter(), leader -> Optional.empty()),
+                        new FuzzedDirectories(),
+                        new KafkaService.Topics(
+                                new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image),
+                                this::submit,
+                                true),
+                        new KafkaService.Settings(
+                                new RuntimeChanges(metadata::submit),
+                                settings,
+                                new DeadLetterTopics(
+                                        metadata::image,
+                                        settings,
+                                        new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image))),
+                        new KafkaService.Security(
+                                TestAccess.logins(mode, metadata::image),
+                                Optional.empty(),
+                                new AccessChanges(metadata::submit)),
+                        BrokerMetrics.NONE),
+                broker.loops(),
+                memoryBytes,
+                memoryBytes);
+    }
+
+    private CoordinatorTopic topic(InternalTopic topic) {
+        return new CoordinatorTopic(
+                topic,
+                metadata::image,
+                metadata::submit,
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+    }
+
+    /** Raises the metadata version, and makes this broker the only live one, so that markers are sent to it. */
+    public void allowTransactions() {
+        ClusterImage before = metadata.image();
+        metadata.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
+        metadata.topic(FuzzedBroker.TRANSACTIONS.topic(), InternalTopic.TRANSACTIONS.topicName(), 1);
+        metadata.submit(new MetadataCommand.FenceBrokers(
+                List.of(before.brokers().get(FuzzedBroker.OTHER).ref())));
+        coordinators.imageChanged(before, metadata.image(), Optional.empty());
+        broker.leadTransactions();
+    }
+
+    /** See {@link FuzzedBroker#lead}. */
+    public void lead(int epoch, boolean isOtherInSync) {
+        leaderEpoch = epoch;
+        broker.lead(epoch, isOtherInSync);
+    }
+
+    public void checkBy(ProduceRules rules) {
+        broker.checkBy(rules);
+    }
+
+    private CompletableFuture<CommandReply> submit(MetadataCommand command, long timeoutMs) {
+        submitted.add(new Submitted(command, timeoutMs));
+        return metadata.submit(command);
+    }
+
+    public List<Submitted> submitted() {
+        return submitted;
+    }
+
+    /** What the metadata say, which is where the replicas are that the broker has. */
+    private Leaderships.Absence leadership(PartitionId partition) {
+        if (partition.equals(FuzzedBroker.LED) || partition.equals(FuzzedBroker.OFFSETS)) {
+            return ledBy(FuzzedBroker.SELF, partition);
+        }
+        if (partition.equals(FuzzedBroker.FOLLOWED) || partition.equals(FuzzedBroker.REFILLED)) {
+            return ledBy(FuzzedBroker.OTHER, partition);
+        }
+        ErrorCode code =
+                partition.topic().equals(FuzzedBroker.TOPIC) ? ErrorCode.UNKNOWN_PARTITION : ErrorCode.UNKNOWN_TOPIC;
+        return new Leaderships.Absence(code, "there is no " + partition, Optional.empty(), -1);
+    }
+
+    private final class Cluster implements Leaderships {
+        @Override
+        public Absence absence(PartitionId partition) {
+            return leadership(partition);
+        }
+
+        @Override
+        public String rack(BrokerId id) {
+            return metadata.image().rack(id);
+        }
+    }
+
+    /** Gives a replica an event, as if from another broker. */
+    public void deliver(PartitionId partition, ReplicaEvent event) {
+        broker.registry().find(partition).orElseThrow().deliver(event);
+        broker.settle();
+    }
+
+    private Leaderships.Absence ledBy(BrokerId leader, PartitionId partition) {
+        return new Leaderships.Absence(
+                ErrorCode.NOT_LEADER,
+                "broker " + leader + " leads " + partition,
+                Optional.of(leader),
+                partition.equals(FuzzedBroker.LED) ? leaderEpoch : FuzzedBroker.LEADER_EPOCH);
+    }
+
+    private static Group group(String groupId, GroupKind kind) {
+        return switch (kind) {
+            case CLASSIC -> new ClassicGroup(groupId);
+            case CONSUMER -> new ConsumerGroup(groupId);
+            case SHARE -> new ShareGroup(groupId);
+        };
+    }
+
+    /** A client. */
+    public EmbeddedChannel connect() {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        service.serve(channel, 0);
+        return channel;
+    }
+
+    /** Has a client send these bytes over a new connection, and returns that once they are answered. */
+    public EmbeddedChannel send(ByteBuf bytes) {
+        EmbeddedChannel channel = connect();
+        send(channel, bytes);
+        return channel;
+    }
+
+    public void send(EmbeddedChannel client, ByteBuf bytes) {
+        client.writeInbound(bytes);
+        settle(client);
+    }
+
+    /** Serves the client's requests that have begun. */
+    public void settle(EmbeddedChannel client) {
+        broker.settle();
+        client.runPendingTasks();
+    }
+
+    /** The answer to a request of the newest version, over a connection of its own. */
+    public ApiMessage ask(ApiKeys api, ApiMessage request) {
+        EmbeddedChannel client = connect();
+        try {
+            return ask(client, api, request);
+        } finally {
+            client.close();
+        }
+    }
+
+    public ApiMessage ask(EmbeddedChannel client, ApiKeys api, ApiMessage request) {
+        send(client, SampleRequests.frame(api, api.latestVersion(false), request));
+        return answer(client, api, api.latestVersion(false));
+    }
+
+    /** The answer to a request that passes coordinators and logs, after all that it leads to is done. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // An answer has the class of its request.
+    public <R extends ApiMessage> R exchange(EmbeddedChannel client, int version, ApiMessage request) {
+        ApiKeys api = ApiKeys.forId(request.apiKey());
+        client.writeInbound(SampleRequests.frame(api, (short) version, request));
+        settleTransactions(client);
+        return (R) answer(client, api, (short) version);
+    }
+
+    /** As {@link #settle}, for the longer way of a transaction's request and its markers. */
+    public void settleTransactions(EmbeddedChannel client) {
+        for (int round = 0; round < TRANSACTION_ROUNDS; round++) {
+            settle(client);
+        }
+    }
+
+    /** What the client has got, read as an answer of this version. */
+    public static ApiMessage answer(EmbeddedChannel client, ApiKeys api, short version) {
+        List<ByteBuf> parts = Stream.generate(() -> (ByteBuf) client.readOutbound())
+                .takeWhile(part -> part != null)
+                .toList();
+        ByteBuf answer = Unpooled.copiedBuffer(parts.toArray(ByteBuf[]::new));
+        parts.forEach(ByteBuf::release);
+        ByteBufferAccessor fields = new ByteBufferAccessor(answer.nioBuffer(4, answer.readableBytes() - 4));
+        new ResponseHeaderData(fields, api.responseHeaderVersion(version));
+        ApiMessage response = api.messageType.newResponse();
+        response.read(fields, version);
+        return response;
+    }
+
+    public Set<ApiKeys> served() {
+        return service.served();
+    }
+
+    /** Fails unless the logs are as they should be. */
+    void checkLogs() {
+        broker.checkLogs();
+    }
+
+    @Override
+    public void close() {
+        broker.close();
+    }
+}

@@ -1,0 +1,42 @@
+package io.lograft.broker.remote;
+
+import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.model.EpochStart;
+import java.util.List;
+
+/** What a {@link RemoteLog} is told. Each event but {@link Looked} answers its last effect. */
+public sealed interface RemoteEvent {
+    /** The present state of the partition, about once a second and after each answer. */
+    record Looked(LocalLog log, MetadataRecord.RemoteLogRecord pointer, Manifest.Topic topic, long wallMs)
+            implements RemoteEvent {}
+
+    record ManifestLoaded(Manifest manifest) implements RemoteEvent {}
+
+    record PageLoaded(List<RemoteObject> objects) implements RemoteEvent {}
+
+    /** The entries of a manifest that replaces a lost one. */
+    record ObjectsFound(List<RemoteObject> entries) implements RemoteEvent {}
+
+    /** {@code epochs}: of the object's batches. */
+    record Uploaded(RemoteObject object, List<EpochStart> epochs) implements RemoteEvent {}
+
+    /**
+     * The result of a listing.
+     *
+     * @param keys all that the partition has in the store
+     * @param objects all that the manifest lists, directly or in a page
+     */
+    record KeysListed(List<String> keys, List<RemoteObject> objects) implements RemoteEvent {}
+
+    /** A manifest is stored, a commit is accepted, or keys are deleted. */
+    record Succeeded() implements RemoteEvent {}
+
+    /** The effect may have taken place, may take place later, or not at all. */
+    record Failed() implements RemoteEvent {}
+
+    /** The effect has failed, because the store lacks something that it has to read, or has it damaged. */
+    record Lost() implements RemoteEvent {}
+}

@@ -1,0 +1,172 @@
+package io.lograft.broker.remote.restore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.queue.LetterPlace;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.CommitOffsetsRequest;
+import io.lograft.proto.v1.CommittedOffset;
+import io.lograft.proto.v1.CreateQueueRequest;
+import io.lograft.proto.v1.FetchOffsetsRequest;
+import io.lograft.proto.v1.GroupServiceGrpc;
+import io.lograft.proto.v1.QueueServiceGrpc;
+import io.lograft.wire.ErrorCodes;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.RemoteError;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Takes saved offsets to the coordinators, on whichever brokers they are. */
+public record OffsetDelivery(
+        ShareGroups local, Function<BrokerId, Optional<? extends Channel>> channels, RestoreContext context)
+        implements RestoredOffsets {
+    private static final long CALL_MS = 30_000;
+    private static final long PAUSE_MS = 200;
+
+    /** The internal topics are created by the first call, and a compacted topic has no leader until it is refilled. */
+    private static final long PATIENCE_MS = 120_000;
+
+    @Override
+    public CompletableFuture<Void> commit(String group, List<SavedOffset> offsets) {
+        FetchOffsetsRequest question =
+                FetchOffsetsRequest.newBuilder().setGroupId(group).build();
+        return patiently(() -> ask(group, GroupServiceGrpc.getFetchOffsetsMethod(), question)
+                .thenCompose(present -> commitMissing(group, offsets, present.getOffsetsList())));
+    }
+
+    private CompletableFuture<Void> commitMissing(String group, List<SavedOffset> offsets, List<CommittedOffset> has) {
+        Set<PartitionId> present = has.stream()
+                .map(offset -> new PartitionId(WireBytes.topicId(offset.getTopicId()), offset.getPartition()))
+                .collect(Collectors.toSet());
+        CommitOffsetsRequest.Builder commit =
+                CommitOffsetsRequest.newBuilder().setGroupId(group).setGenerationId(-1);
+        offsets.stream()
+                .filter(saved -> !present.contains(saved.partition()))
+                .forEach(saved -> commit.addOffsetsBuilder()
+                        .setTopicId(WireBytes.topicId(saved.partition().topic()))
+                        .setPartition(saved.partition().partition())
+                        .setOffset(saved.offset())
+                        .setMetadata(saved.metadata()));
+        if (commit.getOffsetsCount() == 0) {
+            return completedFuture(null);
+        }
+        return ask(group, GroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
+                .thenAccept(answer -> {
+                    for (CommittedOffset result : answer.getResultsList()) {
+                        if (result.hasFailure()) {
+                            throw new RestoreException(
+                                    ErrorCodes.fromProto(result.getFailure().getCode()),
+                                    result.getFailure().getMessage());
+                        }
+                    }
+                });
+    }
+
+    @Override
+    public CompletableFuture<Void> start(String queue, List<SavedOffset> offsets) {
+        CreateQueueRequest create =
+                CreateQueueRequest.newBuilder().setQueue(queue).build();
+        return patiently(() -> ask(queue, QueueServiceGrpc.getCreateQueueMethod(), create))
+                .thenCompose(created -> Turns.each(offsets, 1, saved -> patiently(() -> setUnlessPresent(saved))))
+                .thenApply(all -> null);
+    }
+
+    private CompletableFuture<QueueReport> setUnlessPresent(SavedOffset saved) {
+        if (!saved.isStart()) {
+            LetterPlace next = new LetterPlace(saved.letterEpoch().getAsInt(), saved.offset());
+            return accepted(local.queues().restoreRedrive(saved.group(), saved.partition(), next));
+        }
+        return command(saved, new QueueCommand.Describe())
+                .thenCompose(present -> present.status().isStarted()
+                        ? completedFuture(present)
+                        : command(saved, new QueueCommand.Reset(saved.offset())));
+    }
+
+    private CompletableFuture<QueueReport> command(SavedOffset saved, QueueCommand command) {
+        return accepted(local.queues().command(saved.group(), saved.partition(), command));
+    }
+
+    private CompletableFuture<QueueReport> accepted(CompletableFuture<QueueReport> answer) {
+        return answer.thenApplyAsync(
+                report -> {
+                    if (report.error() != ErrorCode.NONE) {
+                        throw new RestoreException(report.error(), report.message());
+                    }
+                    return report;
+                },
+                context.work());
+    }
+
+    private <Q, R> CompletableFuture<R> ask(String group, MethodDescriptor<Q, R> method, Q request) {
+        return local.groups()
+                .find(group)
+                .thenComposeAsync(location -> call(channelTo(location), method, request), context.work());
+    }
+
+    private Channel channelTo(CoordinatorLocation location) {
+        return switch (location) {
+            case CoordinatorLocation.Found(BrokerId broker) ->
+                channels.apply(broker)
+                        .orElseThrow(() ->
+                                new RestoreException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
+            case CoordinatorLocation.Missing(ErrorCode code, String message) ->
+                throw new RestoreException(code, message);
+        };
+    }
+
+    private <Q, R> CompletableFuture<R> call(Channel channel, MethodDescriptor<Q, R> method, Q request) {
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MS, TimeUnit.MILLISECONDS);
+        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<R>() {
+            @Override
+            public void onNext(R response) {
+                context.work().execute(() -> answer.complete(response));
+            }
+
+            @Override
+            public void onError(Throwable failed) {
+                RemoteError error = GrpcErrors.of(failed);
+                context.work()
+                        .execute(() ->
+                                answer.completeExceptionally(new RestoreException(error.code(), error.message())));
+            }
+
+            @Override
+            public void onCompleted() {}
+        });
+        return answer;
+    }
+
+    private CompletableFuture<Void> patiently(Supplier<CompletableFuture<?>> attempt) {
+        long deadlineMs = context.clock().nowMs() + PATIENCE_MS;
+        return Turns.repeat(() -> attempt.get().thenApply(done -> false).exceptionallyCompose(failure -> {
+            boolean isPassing = RestoreException.of(failure)
+                    .filter(refused -> refused.code().isRetriable())
+                    .isPresent();
+            return isPassing && context.clock().nowMs() < deadlineMs
+                    ? RestoreContext.pauses(context.loop(), context.work())
+                            .apply(PAUSE_MS)
+                            .thenApply(over -> true)
+                    : CompletableFuture.failedFuture(failure);
+        }));
+    }
+}

@@ -1,0 +1,81 @@
+package io.lograft.broker.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.compact.CompactionCheckpoint;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RemoteObject;
+import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** A leader that continues what another leader has uploaded from a different log. */
+final class RemoteLogTest {
+    private static final Manifest.Topic TOPIC = new Manifest.Topic("orders", 1, 3, new TreeMap<>());
+    private static final long LOG_END = 200;
+
+    private RemoteLogRecord pointer = RemoteLogRecord.none(TieredBroker.ORDERS);
+    private RemoteLog leader;
+    private Manifest manifest;
+
+    private void elect(int epoch) {
+        leader = new RemoteLog(
+                pointer, new RemoteKeys("p/", epoch), RemoteLimits.withObjectBytes(100), new Random(1)::nextLong, 0);
+    }
+
+    private void answer(RemoteEvent event) {
+        leader.on(event, 0, new ArrayList<>());
+    }
+
+    private RemoteEffect look(CompactionCheckpoint compaction) {
+        LocalLog log = new LocalLog(
+                0,
+                LOG_END,
+                LOG_END,
+                List.of(new RetainedSegment(0, LOG_END, 10_000, 1, 1)),
+                compaction,
+                0,
+                new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS),
+                TierConfig.of(Map.of("remote.storage.enable", "true")),
+                true);
+        List<RemoteEffect> effects = new ArrayList<>();
+        leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1), 0, effects);
+        return effects.getFirst();
+    }
+
+    private void uploadUpTo(long end, CompactionCheckpoint compaction) {
+        RemoteEffect.Upload upload = (RemoteEffect.Upload) look(compaction);
+        answer(new RemoteEvent.Uploaded(
+                new RemoteObject(upload.key(), upload.fromOffset(), end, 100, 1, 1, 1, 1), List.of()));
+        manifest = ((RemoteEffect.StoreManifest) look(compaction)).manifest();
+        answer(new RemoteEvent.Succeeded());
+        pointer = ((RemoteEffect.Commit) look(compaction)).pointer();
+        answer(new RemoteEvent.Succeeded());
+    }
+
+    @Test
+    void aBackupNeedsTheTombstonesThatOnlyAnEarlierLeaderHadApplied() {
+        elect(0);
+        uploadUpTo(10, new CompactionCheckpoint(100, 0));
+        elect(1);
+        assertThat(look(CompactionCheckpoint.NOTHING)).isInstanceOf(RemoteEffect.LoadManifest.class);
+        answer(new RemoteEvent.ManifestLoaded(manifest));
+        uploadUpTo(20, CompactionCheckpoint.NOTHING);
+
+        // The value at offset 15 is in the backup, and its tombstone at 50 has expired before its upload.
+        RemoteEffect.Upload next = (RemoteEffect.Upload) look(new CompactionCheckpoint(100, 60));
+
+        assertThat(next.fromOffset()).isZero();
+    }
+}

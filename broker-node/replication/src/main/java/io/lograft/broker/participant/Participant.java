@@ -1,0 +1,22 @@
+package io.lograft.broker.participant;
+
+import io.lograft.model.PartitionId;
+
+/** A place that a transaction writes to, and that therefore gets a marker. */
+public sealed interface Participant {
+
+    record Partition(PartitionId id) implements Participant {
+        @Override
+        public String toString() {
+            return "partition " + id;
+        }
+    }
+
+    /** A group whose offsets the transaction commits. */
+    record Group(String groupId) implements Participant {
+        @Override
+        public String toString() {
+            return "group '" + groupId + "'";
+        }
+    }
+}

@@ -1,0 +1,335 @@
+package io.lograft.broker.replica;
+
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.replica.ReplicaEvent.Produced;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The leader's side of transactions, for one leader epoch. Three rules keep them whole:
+ *
+ * <ul>
+ *   <li>A batch is appended only with an admission from the coordinator whose number is above the producer's last
+ *       marker. Until then it is parked, with those behind it.
+ *   <li>A marker is appended only if its number is above the producer's last. Others are repeats.
+ *   <li>The leader asks about a transaction that stays open, and ends it if the coordinator does not hold it.
+ * </ul>
+ *
+ * <p>An event appends one batch at most, because the log shows an append only after the event. So parked batches leave
+ * one by one, each with a {@link ReplicaEvent.ParkedDue}. Owned by: partition loop. See {@code
+ * docs/internals/transactions.md}.
+ */
+final class LeaderTransactions {
+    /** The pause before a question is repeated that the coordinator could not answer. */
+    static final long RETRY_MS = 50;
+
+    /** A transaction is asked about once it has been open for one to two of these periods, and then in each. */
+    static final long REVIEW_MS = 5_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** The coordinator has this partition in the transaction of that number. */
+    private record Admission(String transactionalId, short epoch, int number) {}
+
+    private final ReplicaLog log;
+    private final LeaderWrites writes;
+    private final int leaderEpoch;
+    private final ParkedBatches parked;
+    /** By producer id. Not in the log, so a new leader asks again, also for a transaction that is open. */
+    private final Map<Long, Admission> admissions = new HashMap<>();
+    /** By producer id, the question that its parked batches wait for. */
+    private final Map<Long, ReplicaEffect.Ask> awaited = new HashMap<>();
+
+    private long lastQuestionId;
+    /** When parked batches are looked at next, to ask again or to give them up. */
+    private long retryMs = NEVER;
+
+    private long reviewMs = NEVER;
+    /** The log end at the last review. */
+    private long reviewedBelow;
+
+    LeaderTransactions(ReplicaLog log, LeaderWrites writes, ReplicaSettings settings, int leaderEpoch, long nowMs) {
+        this.log = log;
+        this.writes = writes;
+        this.leaderEpoch = leaderEpoch;
+        this.parked = new ParkedBatches(settings.pendingRequestsMax());
+        if (!log.openTransactions().isEmpty()) {
+            reviewLater(nowMs);
+        }
+    }
+
+    void produced(Produced event, long nowMs, List<ReplicaEffect> effects) {
+        switch (event.transaction()) {
+            case TransactionalWrite.Records records -> records(event, nowMs, effects);
+            case TransactionalWrite.Marker marker -> marker(event, marker.decision(), nowMs, effects);
+            case TransactionalWrite.OrphanEnd end -> orphanEnd(event, end, nowMs, effects);
+        }
+    }
+
+    // ---- records
+
+    private void records(Produced event, long nowMs, List<ReplicaEffect> effects) {
+        long producerId = event.header().producerId();
+        boolean isFirst = !parked.has(producerId);
+        if (isFirst && questionFor(event).isEmpty()) {
+            write(event, nowMs, effects);
+        } else if (!parked.add(event)) {
+            writes.refuse(
+                    event.requestId(),
+                    ErrorCode.BUSY,
+                    "too many batches wait for their transactions' coordinators",
+                    effects);
+        } else {
+            retryMs = Math.min(retryMs, event.deadlineMs());
+            advance(producerId, nowMs, effects);
+        }
+    }
+
+    /** Writes the first parked batch of a producer, or asks what must be known before. */
+    void advance(long producerId, long nowMs, List<ReplicaEffect> effects) {
+        if (!parked.has(producerId) || awaited.containsKey(producerId)) {
+            return;
+        }
+        Produced first = parked.first(producerId);
+        Optional<ReplicaEffect.Ask> question = questionFor(first);
+        if (question.isPresent()) {
+            awaited.put(producerId, question.get());
+            effects.add(question.get());
+            return;
+        }
+        parked.removeFirst(producerId);
+        resume(producerId, effects);
+        write(first, nowMs, effects);
+    }
+
+    /** To be called before an append, as a failed append drops the effects behind it. The event comes after both. */
+    private void resume(long producerId, List<ReplicaEffect> effects) {
+        if (parked.has(producerId)) {
+            effects.add(new ReplicaEffect.ResumeParked(producerId));
+        }
+    }
+
+    /** Empty if the batch can be decided about now. */
+    private Optional<ReplicaEffect.Ask> questionFor(Produced event) {
+        BatchHeader header = event.header();
+        TransactionalWrite.Records records = (TransactionalWrite.Records) event.transaction();
+        ProducerStatus status = log.producer(header.producerId());
+        Admission admission = admissions.get(header.producerId());
+        boolean isAdmitted = admission != null
+                && admission.epoch() == header.producerEpoch()
+                && admission.number() > status.markerNumber()
+                && admission.transactionalId().equals(records.transactionalId());
+        // An admission comes only after all earlier markers, so an older transaction that is still open has lost its
+        // own.
+        boolean meetsOrphan = status.isOpen() && status.epoch() != header.producerEpoch();
+        if ((isAdmitted && !meetsOrphan)
+                || !(log.checkSequence(header, event.sequences()) instanceof SequenceCheck.New)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isAdmitted
+                        ? askOutcome(status)
+                        : new ReplicaEffect.AskAdmission(
+                                leaderEpoch,
+                                ++lastQuestionId,
+                                new ProducerEpoch(header.producerId(), header.producerEpoch()),
+                                records,
+                                status.markerNumber()));
+    }
+
+    private ReplicaEffect.AskOutcome askOutcome(ProducerStatus open) {
+        return new ReplicaEffect.AskOutcome(
+                leaderEpoch,
+                ++lastQuestionId,
+                new ProducerEpoch(open.producerId(), open.epoch()),
+                open.markerNumber(),
+                open.openOffset());
+    }
+
+    private void write(Produced event, long nowMs, List<ReplicaEffect> effects) {
+        if (reviewMs == NEVER) {
+            reviewLater(nowMs);
+        }
+        writes.produced(event, nowMs, effects);
+    }
+
+    void answered(ReplicaEvent.CoordinatorAnswered event, long nowMs, List<ReplicaEffect> effects) {
+        long producerId = event.question().producer().producerId();
+        boolean isAwaited = awaited.remove(producerId, event.question());
+        if (event.question() instanceof ReplicaEffect.AskOutcome question
+                && event.reply() instanceof TransactionReply.Orphaned orphaned) {
+            effects.add(new ReplicaEffect.EndOrphan(
+                    new TransactionalWrite.OrphanEnd(orphaned.decision(), question.openOffset())));
+        }
+        if (!isAwaited) {
+            return;
+        }
+        if (event.question() instanceof ReplicaEffect.AskAdmission question
+                && settle(question, event.reply(), effects)) {
+            advance(producerId, nowMs, effects);
+        } else {
+            retryMs = Math.min(retryMs, nowMs + RETRY_MS);
+        }
+    }
+
+    /** Takes the coordinator's answer; returns false if the question must be asked again. */
+    private boolean settle(ReplicaEffect.AskAdmission question, TransactionReply reply, List<ReplicaEffect> effects) {
+        ProducerEpoch producer = question.producer();
+        String transactionalId = question.records().transactionalId();
+        if (reply instanceof TransactionReply.Admitted(int number)
+                && number > log.producer(producer.producerId()).markerNumber()) {
+            admissions.put(producer.producerId(), new Admission(transactionalId, producer.epoch(), number));
+            return true;
+        }
+        if (reply instanceof TransactionReply.Refused(ErrorCode code, String message) && !code.isRetriable()) {
+            refuseParked(
+                    producer.producerId(),
+                    batch -> batch.header().producerEpoch() == producer.epoch()
+                            && batch.transaction().equals(question.records()),
+                    code,
+                    message,
+                    effects);
+            return true;
+        }
+        // Also if the transaction that it names has ended here: that answer came from a deposed coordinator.
+        return false;
+    }
+
+    private void refuseParked(
+            long producerId, Predicate<Produced> matches, ErrorCode code, String message, List<ReplicaEffect> effects) {
+        List<Produced> refused = parked.remove(producerId, matches);
+        refused.forEach(batch -> writes.refuse(batch.requestId(), code, message, effects));
+        if (!refused.isEmpty()) {
+            // Its answer must not be taken for a later batch's.
+            awaited.remove(producerId);
+        }
+    }
+
+    // ---- markers
+
+    private void marker(Produced event, TransactionDecision decision, long nowMs, List<ReplicaEffect> effects) {
+        ProducerEpoch producer = decision.producer();
+        ProducerStatus status = log.producer(producer.producerId());
+        if (decision.number() <= status.markerNumber()) {
+            writes.answerWhenLogCommitted(event, effects);
+        } else if (status.isOpen() && status.epoch() != producer.epoch()) {
+            // That transaction has lost its own marker, and must not get the outcome of this one.
+            TransactionDecision abort = new TransactionDecision(
+                    new ProducerEpoch(producer.producerId(), status.epoch()),
+                    status.epoch(),
+                    Math.max(status.markerNumber(), 0),
+                    Outcome.ABORT);
+            effects.add(new ReplicaEffect.EndOrphan(new TransactionalWrite.OrphanEnd(abort, status.openOffset())));
+            writes.refuse(event.requestId(), ErrorCode.BUSY, "an older transaction is being aborted first", effects);
+        } else {
+            // In the classic flow the next transaction has the same epoch, and its admission could let these in.
+            refuseParked(
+                    producer.producerId(),
+                    batch -> batch.header().producerEpoch() <= producer.epoch(),
+                    decision.markerEpoch() > producer.epoch()
+                            ? ErrorCode.PRODUCER_FENCED
+                            : ErrorCode.INVALID_TRANSACTION_STATE,
+                    "the transaction of " + producer + " has ended",
+                    effects);
+            appendMarker(event, decision, nowMs, effects);
+        }
+    }
+
+    private void orphanEnd(Produced event, TransactionalWrite.OrphanEnd end, long nowMs, List<ReplicaEffect> effects) {
+        if (log.producer(end.decision().producer().producerId()).openOffset() == end.openOffset()) {
+            appendMarker(event, end.decision(), nowMs, effects);
+        } else {
+            writes.refuse(
+                    event.requestId(),
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    "the transaction at offset " + end.openOffset() + " has ended meanwhile",
+                    effects);
+        }
+    }
+
+    private void appendMarker(Produced event, TransactionDecision decision, long nowMs, List<ReplicaEffect> effects) {
+        long producerId = decision.producer().producerId();
+        admissions.computeIfPresent(
+                producerId, (id, admission) -> admission.number() <= decision.number() ? null : admission);
+        resume(producerId, effects);
+        writes.produced(event, nowMs, effects);
+    }
+
+    // ---- time
+
+    void turnEnded(long nowMs, List<ReplicaEffect> effects) {
+        if (nowMs >= retryMs) {
+            retryMs = NEVER;
+            for (long producerId : parked.producerIds()) {
+                retry(producerId, nowMs, effects);
+            }
+        }
+        if (nowMs >= reviewMs) {
+            review(nowMs, effects);
+        }
+    }
+
+    private void retry(long producerId, long nowMs, List<ReplicaEffect> effects) {
+        if (parked.first(producerId).deadlineMs() <= nowMs) {
+            refuseParked(
+                    producerId,
+                    batch -> true,
+                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                    "the transaction's coordinator did not admit the batch in time; nothing was appended",
+                    effects);
+            return;
+        }
+        retryMs = Math.min(retryMs, nowMs + RETRY_MS);
+        if (!awaited.containsKey(producerId)) {
+            // The end of a turn must not append: what it pushes and flushes is settled already.
+            Optional<ReplicaEffect.Ask> question = questionFor(parked.first(producerId));
+            question.ifPresent(ask -> awaited.put(producerId, ask));
+            effects.add(question.isPresent() ? question.get() : new ReplicaEffect.ResumeParked(producerId));
+        }
+    }
+
+    private void review(long nowMs, List<ReplicaEffect> effects) {
+        List<ProducerStatus> open = log.openTransactions();
+        for (ProducerStatus status : open) {
+            if (status.openOffset() < reviewedBelow) {
+                effects.add(askOutcome(status));
+            }
+        }
+        reviewMs = NEVER;
+        if (!open.isEmpty()) {
+            reviewLater(nowMs);
+        }
+    }
+
+    private void reviewLater(long nowMs) {
+        reviewMs = nowMs + REVIEW_MS;
+        reviewedBelow = log.logEndOffset();
+    }
+
+    long nextDeadlineMs() {
+        return Math.min(retryMs, reviewMs);
+    }
+
+    /** Leadership is over. Nothing of the parked batches was appended, so the next leader may get them. */
+    void depose(List<ReplicaEffect> effects) {
+        for (long producerId : parked.producerIds()) {
+            refuseParked(
+                    producerId,
+                    batch -> true,
+                    ErrorCode.NOT_LEADER,
+                    "leader epoch " + leaderEpoch + " has ended",
+                    effects);
+        }
+    }
+}

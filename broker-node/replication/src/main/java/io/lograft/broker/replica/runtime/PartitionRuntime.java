@@ -1,0 +1,610 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.metrics.Traffic;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.statemachine.Driver;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.broker.validation.ProduceCheck;
+import io.lograft.broker.validation.WriteBan;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one replica on its loop, and is the way to it for all other threads. {@link LogEffects}, {@link PeerEffects} and
+ * {@link OpenRequests} execute its effects. Owned by: partition loop, but for the methods that say "any thread".
+ */
+public final class PartitionRuntime {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
+
+    private final Optional<InternalTopic> internalTopic;
+    private final ReplicaContext context;
+    private final String name;
+    private final PartitionLog log;
+    private final PartitionReplica replica;
+    private final Driver<ReplicaEvent, ReplicaEffect> driver;
+    private final OpenRequests requests;
+    private final LogEffects logEffects;
+    private final PeerEffects peerEffects;
+    private final TransactionEffects transactionEffects;
+    private final FlushDriver flushes;
+    private final SegmentDeleter deleter;
+    private final RetentionCheck retention;
+    private final RemotePart remote;
+    private final BrokerId broker;
+    private final FollowerReaders followerReaders;
+    private final Traffic traffic = new Traffic();
+    private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+    /** Completes once the replica has stopped and no other thread writes to its files. */
+    private final CompletableFuture<Void> idle = new CompletableFuture<>();
+
+    private volatile ReadView view = ReadView.NOTHING;
+    private volatile ProduceCheck produceCheck;
+    private volatile boolean isStopped;
+    private volatile boolean areFilesHeld;
+    private volatile boolean hasFailed;
+    private boolean isTouched;
+    private boolean hasViewChanged;
+    private long tickDueMs = Long.MAX_VALUE;
+    /** Null before the first one. */
+    private EventLoop.Timer tick;
+    /** The checkpoint that is on disk; null as long as none of this replica is. */
+    private LogDirectory.Checkpoint recorded;
+
+    /** A pure replica with the log that it decides about. */
+    public record Core(
+            PartitionReplica replica, PartitionLog log, Interceptor<ReplicaEvent, ReplicaEffect> interceptor) {}
+
+    /** The replica is idle until its first {@link #configure}. */
+    public PartitionRuntime(ReplicaSpec spec, Core core, LoopContext turns, Ports ports) {
+        name = spec.name().toString();
+        log = core.log();
+        replica = core.replica();
+        log.keepMarkersFrom(replica::leastSentOffset);
+        produceCheck = new ProduceCheck(spec.produce());
+        internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
+        context = new ReplicaContext(spec.id(), spec.name(), log, turns, ports, this::on);
+        driver = new Driver<>(replica::on, this::execute, turns.loop().clock()::nowMs, core.interceptor());
+        broker = spec.configuration().self();
+        followerReaders = new FollowerReaders(context);
+        requests = new OpenRequests(context);
+        flushes = new FlushDriver(context);
+        deleter = new SegmentDeleter(context);
+        logEffects = new LogEffects(context, internalTopic, requests, flushes, traffic);
+        peerEffects = new PeerEffects(context);
+        transactionEffects = new TransactionEffects(context, requests, this::deliver);
+        remote = new RemotePart(context, replica, requests, flushes);
+        retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
+    }
+
+    public PartitionId id() {
+        return context.id();
+    }
+
+    /** The broker that has this replica. Any thread. */
+    public BrokerId broker() {
+        return broker;
+    }
+
+    /** The consumers that read here while the replica follows. Any thread. */
+    public FollowerReaders followerReaders() {
+        return followerReaders;
+    }
+
+    /** Counts the bytes that clients write and read here. Any thread. */
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    /** Counts a batch that was refused before it reached the replica. Any thread. */
+    public void countRefusal(ErrorCode reason) {
+        context.ports().metrics().produceRefused(reason);
+    }
+
+    /** Topic name and partition number, for people. */
+    public String name() {
+        return name;
+    }
+
+    /** Topic name and partition number. */
+    public TopicPartition topicPartition() {
+        return context.name();
+    }
+
+    /** The internal topic that this replica belongs to; empty for a user's topic. */
+    public Optional<InternalTopic> internalTopic() {
+        return internalTopic;
+    }
+
+    /** The check for the batches of clients. Any thread. */
+    public ProduceCheck produceCheck() {
+        return produceCheck;
+    }
+
+    /** The state that readers may rely on now. Any thread. */
+    public ReadView view() {
+        return view;
+    }
+
+    /** Whole committed batches from an offset; see {@link PartitionLog#read}. Any thread; may read from disk. */
+    public LogRead read(long offset, int maxBytes, long endOffset) throws IOException {
+        return log.read(offset, maxBytes, endOffset);
+    }
+
+    /** The log, for its reads that are safe on any thread. */
+    public PartitionLog log() {
+        return log;
+    }
+
+    /** Registers a watcher that runs when the view changes, on the partition's loop. Any thread. */
+    public void watch(Runnable watcher) {
+        watchers.add(watcher);
+    }
+
+    /** Has the watchers run although the view is the same. Any thread. */
+    public void wakeWatchers() {
+        context.loop().execute(() -> watchers.forEach(Runnable::run));
+    }
+
+    /** The replica's side of remote storage. Any thread. */
+    public RemotePart remote() {
+        return remote;
+    }
+
+    /** Undoes {@link #watch}. Any thread. */
+    public void unwatch(Runnable watcher) {
+        watchers.remove(watcher);
+    }
+
+    /** Takes up what the metadata want now, from the next event on. Any thread. */
+    public void configure(ReplicaSpec spec) {
+        context.loop().execute(() -> {
+            if (isStopped) {
+                declineToLead(spec.configuration());
+                return;
+            }
+            peerEffects.throttle(spec.joining());
+            log.reconfigure(spec.log());
+            retention.reconfigure(spec.log().cleanup(), spec.remote());
+            if (!spec.produce().equals(produceCheck.rules())) {
+                produceCheck = new ProduceCheck(spec.produce());
+            }
+            on(new ReplicaEvent.MetadataChanged(remote.configure(spec)));
+            remote.tick();
+        });
+    }
+
+    /** The controller does not know of a failed replica, and may elect it until its leader has proposed it out. */
+    private void declineToLead(PartitionConfiguration configuration) {
+        if (configuration.isLeader()) {
+            replica.failure()
+                    .ifPresent(reason ->
+                            tellController(new ReplicaEffect.RequestHandOver(configuration.leaderEpoch(), reason)));
+        }
+    }
+
+    /**
+     * Deletes the records below an offset, see {@link ReplicaEvent.DeletionRequested}; the answer comes on the loop,
+     * once. Any thread; false as for {@link #produce}.
+     */
+    public boolean deleteRecords(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
+        return context.loop().tryExecute(() -> {
+            if (isStopped || retention.deletes()) {
+                remote.delete(beforeOffset, timeoutMs, answer);
+            } else {
+                answer.accept(
+                        OpenRequests.refusedDeletion(
+                                ErrorCode.POLICY_VIOLATION,
+                                name
+                                        + ": with cleanup.policy=compact a record is deleted only when a newer record has the same key"));
+            }
+        });
+    }
+
+    /** Has a leader drop the committed records below an offset, also from remote storage. Any thread. */
+    public void advanceStart(long offset) {
+        context.loop().execute(() -> remote.advanceStart(offset));
+    }
+
+    /** Sends an event to the replica. Any thread. */
+    public void deliver(ReplicaEvent event) {
+        context.loop().execute(() -> on(event));
+    }
+
+    /** The same, with a task for the loop once the event's effects are executed. */
+    void deliver(ReplicaEvent event, Runnable afterwards) {
+        context.loop().execute(() -> {
+            on(event);
+            afterwards.run();
+        });
+    }
+
+    /** Takes a batch; false where the loop has too much to do, the work is not kept then. Any thread. */
+    public boolean produce(ProduceWork work) {
+        return context.loop().tryExecute(() -> requests.produce(work));
+    }
+
+    /**
+     * Takes batches that belong together, with no other batch between them. Once one is refused, those behind it are
+     * refused too. Any thread; false as for {@link #produce}.
+     */
+    public boolean produceTogether(List<ProduceWork> works) {
+        return context.loop().tryExecute(() -> requests.produceTogether(works));
+    }
+
+    /**
+     * Writes the marker of a decision. Completes with {@code Written} once it is committed, or with {@code Refused}. It is
+     * taken even by an overloaded loop, as it ends work that was accepted. Any thread.
+     */
+    public CompletableFuture<TransactionReply> writeMarker(TransactionalWrite write, TransactionDecision decision) {
+        CompletableFuture<TransactionReply> reply = new CompletableFuture<>();
+        ProduceWork work = ProduceWork.ofMarker(
+                write,
+                decision,
+                context.loop().clock().wallMs(),
+                outcome -> reply.complete(
+                        outcome instanceof ProduceOutcome.Refused refused
+                                ? new TransactionReply.Refused(refused.code(), name + ": " + refused.message())
+                                : new TransactionReply.Written()));
+        context.loop().execute(() -> {
+            boolean isMirrored =
+                    produceCheck.rules().ban().filter(WriteBan::isMirrored).isPresent();
+            if (isMirrored && !isStopped && replica.isLeader()) {
+                // The producer's records were refused, and its marker would take an offset that belongs to the source.
+                reply.complete(new TransactionReply.Written());
+            } else {
+                requests.produce(work);
+            }
+        });
+        return reply;
+    }
+
+    /** The producers that have an open transaction at the log end, the oldest first. Any thread. */
+    public CompletableFuture<List<ProducerStatus>> openTransactions() {
+        return CompletableFuture.supplyAsync(() -> isStopped ? List.of() : log.openTransactions(), context.loop());
+    }
+
+    /** Asks what a fetch may get; the answer comes on the loop. Any thread; false as for {@link #produce}. */
+    public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
+        return context.loop()
+                .tryExecute(() -> answer.accept(
+                        isStopped
+                                ? gone()
+                                : withStableOffset(replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch))));
+    }
+
+    /** Asks what a question for the end of the log gets; as {@link #judgeFetch}. */
+    public boolean judgeEnd(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
+        return context.loop()
+                .tryExecute(() ->
+                        answer.accept(isStopped ? gone() : withStableOffset(replica.judgeEnd(clientLeaderEpoch))));
+    }
+
+    /** Asks for {@link PartitionReplica#judgeLeadership}; as {@link #judgeFetch}. */
+    public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
+        return context.loop()
+                .tryExecute(() -> answer.accept(
+                        isStopped ? gone() : withStableOffset(replica.judgeLeadership(clientLeaderEpoch))));
+    }
+
+    private FetchVerdict withStableOffset(FetchVerdict verdict) {
+        return verdict instanceof FetchVerdict.Committed bounds
+                ? new FetchVerdict.Committed(
+                        bounds.highWatermark(),
+                        bounds.logStartOffset(),
+                        bounds.leaderEpoch(),
+                        log.lastStableOffset(bounds.highWatermark()))
+                : verdict;
+    }
+
+    /** Asks for the producers that the log knows; as {@link #judgeFetch}. */
+    public boolean producers(Consumer<List<ProducerStatus>> answer) {
+        return context.loop().tryExecute(() -> answer.accept(log.producers()));
+    }
+
+    /** Tells, on the loop, the last batch of the first of these producers that is known; false if the loop is busy. */
+    public boolean lastOf(List<Long> producerIds, Consumer<Optional<ProducerStates.Entry>> answer) {
+        return context.loop()
+                .tryExecute(() -> answer.accept(producerIds.stream()
+                        .flatMap(id -> log.lastOf(id).stream())
+                        .findFirst()));
+    }
+
+    /** Asks for {@link PartitionReplica#endOfEpoch}; as {@link #judgeFetch}. */
+    public boolean endOfEpoch(int leaderEpoch, LongConsumer answer) {
+        return context.loop().tryExecute(() -> answer.accept(replica.endOfEpoch(leaderEpoch)));
+    }
+
+    private FetchVerdict gone() {
+        return new FetchVerdict.Refused(
+                ErrorCode.NOT_LEADER, name + " is no longer here", Optional.empty(), -1, -1, -1, -1);
+    }
+
+    // ---- a turn: all events of one batch of the loop
+
+    private void on(ReplicaEvent event) {
+        if (!isTouched) {
+            isTouched = true;
+            context.turns().touched(this);
+        }
+        driver.on(event);
+    }
+
+    private ReplicaEvent execute(ReplicaEffect effect) {
+        switch (effect) {
+            case ReplicaEffect.OnLog onLog -> {
+                return logEffects.execute(onLog);
+            }
+            case ReplicaEffect.ToPeer toPeer -> peerEffects.execute(toPeer);
+            case ReplicaEffect.OfTransaction ofTransaction -> transactionEffects.execute(ofTransaction);
+            case ReplicaEffect.ToClient toClient -> requests.execute(toClient);
+            case ReplicaEffect.HighWatermarkChanged changed -> hasViewChanged = true;
+            case ReplicaEffect.ToController toController -> tellController(toController);
+        }
+        return null;
+    }
+
+    private void tellController(ReplicaEffect.ToController effect) {
+        ClusterProposals proposals = context.ports().proposals();
+        switch (effect) {
+            case ReplicaEffect.ProposeIsr proposal -> proposals.proposeIsr(id(), proposal);
+            case ReplicaEffect.RequestHandOver request -> proposals.requestHandOver(id(), request);
+            case ReplicaEffect.FailReplica failure -> {
+                LOG.error("{}: this replica stops, an invariant is broken: {}", name, failure.reason());
+                hasFailed = true;
+                proposals.replicaFailed(id(), failure.reason());
+                stopNow();
+            }
+        }
+    }
+
+    /** Ends the turn: the replica sends and answers, a flush starts, watchers are told. Loop only. */
+    void endTurn() {
+        if (isStopped) {
+            return;
+        }
+        on(ReplicaEvent.TurnEnded.INSTANCE);
+        isTouched = false;
+        flushes.startIfNeeded();
+        publish();
+        scheduleTick();
+    }
+
+    private void publish() {
+        if (replica.failure().isPresent()) {
+            hasFailed = true;
+            requests.failed(replica.failure().get());
+        }
+        int epoch =
+                replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
+        long highWatermark = replica.highWatermark();
+        ReadView now = new ReadView(
+                role(),
+                epoch,
+                highWatermark,
+                log.firstOffset(),
+                log.lastStableOffset(highWatermark),
+                replica.readReplicas());
+        if (hasViewChanged || !now.equals(view)) {
+            view = now;
+            hasViewChanged = false;
+            watchers.forEach(Runnable::run);
+        }
+    }
+
+    private ReadView.Role role() {
+        if (replica.isLeader()) {
+            return ReadView.Role.LEADER;
+        }
+        return replica.servesAsFollower() ? ReadView.Role.FOLLOWER : ReadView.Role.NONE;
+    }
+
+    private void scheduleTick() {
+        long dueMs = replica.nextDeadlineMs();
+        if (dueMs < tickDueMs) {
+            tickDueMs = dueMs;
+            if (tick != null) {
+                tick.cancel();
+            }
+            tick = context.loop().schedule(dueMs - context.loop().clock().nowMs(), this::tick);
+        }
+    }
+
+    private void tick() {
+        if (isStopped) {
+            return;
+        }
+        tickDueMs = Long.MAX_VALUE;
+        if (replica.nextDeadlineMs() <= context.loop().clock().nowMs()) {
+            on(ReplicaEvent.Tick.INSTANCE);
+        } else {
+            scheduleTick();
+        }
+    }
+
+    // ---- for the replica's host
+
+    /** Makes the replica refuse all further work, as its log is damaged; completes then. Any thread. */
+    public CompletableFuture<Void> halt(String reason) {
+        deliver(new ReplicaEvent.StorageFailed(reason));
+        return CompletableFuture.runAsync(() -> {}, context.loop());
+    }
+
+    /** Stops the replica and answers its open requests; completes once the log can be closed. Any thread. */
+    public CompletableFuture<Void> stop() {
+        context.loop().execute(this::stopNow);
+        return idle;
+    }
+
+    private void stopNow() {
+        if (isStopped) {
+            return;
+        }
+        isStopped = true;
+        driver.stop();
+        context.ports().leaders().forget(id());
+        view = ReadView.NOTHING;
+        requests.stop();
+        remote.stop();
+        watchers.forEach(Runnable::run);
+        LOG.info("{} stopped here", name);
+        flushes.stop(() -> deleter.stop(() -> idle.complete(null)));
+    }
+
+    /** Applies retention, expires producers and rolls an old segment. Loop only. */
+    public void tickLog() {
+        try {
+            remote.tick();
+            retention.tick(replica, log);
+            if (retention.isClockSound()) {
+                log.expireProducers(context.loop().clock().wallMs());
+            }
+            if (log.tick(context.loop().clock().wallMs())) {
+                flushes.want();
+                flushes.startIfNeeded();
+            }
+        } catch (DiskFullException full) {
+            // The segment stays as it is, however old, until the next tick finds room for another.
+            LOG.debug("{}: no room for a new segment: {}", name, full.getMessage());
+        } catch (IOException failed) {
+            context.storageFailed(failed);
+        }
+        deleter.deleteDiscarded();
+    }
+
+    /** A reader could not read; what a damaged log means for the replica is seen to. Any thread. */
+    public void readFailed(IOException failed) {
+        if (Ports.StorageFailures.isOfOneReplica(failed)) {
+            context.report(failed);
+        }
+    }
+
+    /**
+     * The next checkpoint; null where nothing has changed since the last time, or the replica has stopped. Any thread.
+     */
+    public CompletableFuture<LogDirectory.Checkpoint> checkpoint() {
+        CompletableFuture<LogDirectory.Checkpoint> point = new CompletableFuture<>();
+        context.loop().execute(() -> point.complete(isStopped ? null : changedCheckpoint()));
+        return point;
+    }
+
+    /** How it is now; null for a replica that has stopped. Any thread. */
+    public CompletableFuture<LogDirectory.Checkpoint> state() {
+        CompletableFuture<LogDirectory.Checkpoint> point = new CompletableFuture<>();
+        context.loop().execute(() -> point.complete(isStopped ? null : checkpointNow()));
+        return point;
+    }
+
+    private LogDirectory.Checkpoint changedCheckpoint() {
+        LogDirectory.Checkpoint now = checkpointNow();
+        return now.equals(recorded) ? null : now;
+    }
+
+    private LogDirectory.Checkpoint checkpointNow() {
+        long highWatermark = Math.min(replica.highWatermark(), log.flushedOffset());
+        return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
+    }
+
+    /** The checkpoint is on disk. Any thread. */
+    public void checkpointed(LogDirectory.Checkpoint point) {
+        context.loop().execute(() -> {
+            if (isStopped) {
+                return;
+            }
+            recorded = point;
+            try {
+                long before = log.recordedLogStart();
+                log.recorded(point.recoveryPoint(), point.logStartOffset());
+                if (log.recordedLogStart() != before) {
+                    on(ReplicaEvent.LogStartRecorded.INSTANCE);
+                }
+            } catch (IOException failed) {
+                context.storageFailed(failed);
+            }
+        });
+    }
+
+    /** Something to be done with the log on the partition's loop. */
+    public interface LogWork<T> {
+        T on(PartitionLog log, long highWatermark) throws IOException;
+    }
+
+    /**
+     * Has something done with the log, for a thread that waits for it; null for a replica that has stopped. Any thread.
+     */
+    public <T> CompletableFuture<T> withLog(LogWork<T> work) {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        context.loop().execute(() -> {
+            try {
+                done.complete(isStopped ? null : work.on(log, replica.highWatermark()));
+            } catch (DiskFullException full) {
+                done.completeExceptionally(full);
+            } catch (IOException failed) {
+                context.storageFailed(failed);
+                done.completeExceptionally(failed);
+            }
+        });
+        return done;
+    }
+
+    /** Nothing may take the place of the log's files while they are copied, or may again. Any thread. */
+    public CompletableFuture<Void> holdFiles(boolean held) {
+        return CompletableFuture.runAsync(() -> areFilesHeld = held, context.loop());
+    }
+
+    /** True while {@link #holdFiles} says so. Any thread. */
+    public boolean areFilesHeld() {
+        return areFilesHeld;
+    }
+
+    /** The free space of the replica's disk. Any thread. */
+    public DiskRoom diskRoom() {
+        return context.ports().room();
+    }
+
+    /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */
+    public LogDirectory.Checkpoint closeLog() throws IOException {
+        flushes.rethrowFailure();
+        log.closeCleanly();
+        return checkpointNow();
+    }
+
+    public boolean isStopped() {
+        return isStopped;
+    }
+
+    /** True once its files have failed or an invariant is broken, so that it serves nothing more. Any thread. */
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
+    public EventLoop loop() {
+        return context.loop();
+    }
+}

@@ -1,0 +1,357 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.AppendResult;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.io.DiskFullException;
+import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.PartitionReplica;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.model.ErrorCode;
+import io.lograft.record.TransactionMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A replica's side of remote storage. It shows the log to the uploader, keeps a deletion of records waiting until the
+ * quorum has committed it, and keeps a replica from leading while its log lacks uploaded records or
+ * their outcomes.
+ *
+ * <p>Owned by: partition loop, but for the public methods, which any thread may call.
+ */
+public final class RemotePart {
+    private static final Logger LOG = LoggerFactory.getLogger(RemotePart.class);
+
+    /** How long a new leader waits for the uploaded producers before it leads without them. */
+    static final long PRODUCERS_WAIT_MS = 30_000;
+
+    private static final int DELETIONS_MAX = 1_000;
+
+    private record WaitingDeletion(
+            long beforeOffset, long deadlineMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {}
+
+    private final ReplicaContext partition;
+    private final PartitionReplica replica;
+    private final OpenRequests requests;
+    private final FlushDriver flushes;
+    private final List<WaitingDeletion> deletions = new ArrayList<>(0);
+    private volatile RemoteSpec spec = RemoteSpec.NONE;
+    private CleanupConfig cleanup;
+    private boolean isStopped;
+
+    /** The configuration in which this replica is to lead, while it may not yet; else null. */
+    private volatile PartitionConfiguration held;
+
+    private long heldSinceMs;
+
+    /** The last leader epoch for which the outcomes of uploaded transactions were looked up, or given up. */
+    private int outcomesEpoch = -1;
+
+    /** The greatest offset of {@link #advanceStart} in this leadership. */
+    private long wantedStartOffset;
+
+    RemotePart(ReplicaContext partition, PartitionReplica replica, OpenRequests requests, FlushDriver flushes) {
+        this.partition = partition;
+        this.replica = replica;
+        this.requests = requests;
+        this.flushes = flushes;
+    }
+
+    /** Returns the configuration for the replica: one without a leader, if it is to lead and may not yet. */
+    PartitionConfiguration configure(ReplicaSpec newer) {
+        spec = newer.remote();
+        cleanup = newer.log().cleanup();
+        partition.log().remoteChanged(spec.readable());
+        PartitionConfiguration wanted = newer.configuration();
+        if (!leads(wanted.leaderEpoch())) {
+            wantedStartOffset = 0;
+        }
+        if (!wanted.isLeader() || leads(wanted.leaderEpoch()) || isReadyFor(wanted.leaderEpoch())) {
+            held = null;
+            return wanted;
+        }
+        if (!awaits(wanted.leaderEpoch())) {
+            heldSinceMs = partition.loop().clock().nowMs();
+            LOG.warn(
+                    "{}: the log lacks {} that remote storage has up to offset {}; it catches up before it leads",
+                    partition.name(),
+                    lacksUploads() ? "records" : "outcomes of transactions",
+                    spec.span().endOffset());
+        }
+        held = wanted;
+        return wanted.withoutLeader();
+    }
+
+    private boolean leads(int leaderEpoch) {
+        return replica.isLeader() && replica.configuration().orElseThrow().leaderEpoch() == leaderEpoch;
+    }
+
+    private boolean isReadyFor(int leaderEpoch) {
+        return !lacksUploads()
+                && (outcomesEpoch == leaderEpoch || openBelowRemoteEnd().isEmpty());
+    }
+
+    /** Uploads end at the last stable offset. So these transactions have ended, and this log has lost their markers. */
+    private List<ProducerStatus> openBelowRemoteEnd() {
+        if (spec.config().mode() == TierConfig.Mode.DISCARD || !spec.span().hasRecords()) {
+            return List.of();
+        }
+        return partition.log().openTransactions().stream()
+                .filter(open -> open.openOffset() >= spec.span().startOffset()
+                        && open.openOffset() < spec.span().endOffset())
+                .toList();
+    }
+
+    /** All that was uploaded had been committed. So only an unclean election or a restore makes this true. */
+    public boolean lacksUploads() {
+        if (spec.config().mode() == TierConfig.Mode.DISCARD) {
+            return false;
+        }
+        PartitionLog log = partition.log();
+        long end = spec.span().endOffset();
+        int lastEpoch = spec.span().epochAt(end - 1);
+        return log.logEndOffset() < end
+                || (lastEpoch >= 0 && log.logStartOffset() < end && log.epochAt(end - 1) != lastEpoch);
+    }
+
+    /** Takes the steps that depend on the committed start or on time. */
+    void tick() {
+        long nowMs = partition.loop().clock().nowMs();
+        boolean isOverdue = !spec.isBackup() && nowMs - heldSinceMs >= PRODUCERS_WAIT_MS;
+        if (held != null && (isOverdue || !spec.span().hasRecords())) {
+            leadWithoutStore(held.leaderEpoch());
+        }
+        if (!deletions.isEmpty()) {
+            List<WaitingDeletion> waiting = List.copyOf(deletions);
+            deletions.clear();
+            waiting.forEach(deletion -> settle(deletion, nowMs));
+        }
+    }
+
+    private void leadWithoutStore(int leaderEpoch) {
+        boolean startsOver = lacksUploads();
+        if (spec.span().hasRecords()) {
+            LOG.warn(
+                    "{}: remote storage does not answer; {}",
+                    partition.name(),
+                    startsOver
+                            ? "retries of old batches are not recognized"
+                            : "the coordinators decide about the transactions that have lost their markers");
+        }
+        change(
+                leaderEpoch,
+                () -> startsOver ? startOver(spec.span().endOffset(), List.of()) : end(leaderEpoch, List.of()));
+    }
+
+    // ---- deletions of records
+
+    /** A tier's start moves first, and the local log follows it. Otherwise the tier would get a gap. */
+    void advanceStart(long offset) {
+        if (isStopped || !replica.isLeader()) {
+            return;
+        }
+        if (spec.isTiered(cleanup)) {
+            wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, replica.highWatermark()));
+        } else {
+            partition.on(new ReplicaEvent.RetentionDue(offset));
+        }
+    }
+
+    /** As {@link PartitionRuntime#deleteRecords}. */
+    void delete(long beforeOffset, long timeoutMs, Consumer<ReplicaEffect.CompleteDeletion> answer) {
+        if (isStopped || cleanup == null || !spec.isTiered(cleanup)) {
+            requests.delete(beforeOffset, timeoutMs, answer);
+            return;
+        }
+        long nowMs = partition.loop().clock().nowMs();
+        switch (replica.judgeEnd(-1)) {
+            case FetchVerdict.Refused refused ->
+                answer.accept(OpenRequests.refusedDeletion(refused.code(), refused.message()));
+            case FetchVerdict.Committed bounds -> {
+                boolean isAll = beforeOffset == ReplicaEvent.DeletionRequested.UP_TO_HIGH_WATERMARK;
+                if (beforeOffset > bounds.highWatermark()) {
+                    // The replica refuses it.
+                    requests.delete(beforeOffset, timeoutMs, answer);
+                } else if (deletions.size() >= DELETIONS_MAX) {
+                    answer.accept(OpenRequests.refusedDeletion(
+                            ErrorCode.BUSY, DELETIONS_MAX + " deletions are already waiting for remote storage"));
+                } else {
+                    settle(
+                            new WaitingDeletion(
+                                    isAll ? bounds.highWatermark() : beforeOffset, nowMs + timeoutMs, answer),
+                            nowMs);
+                }
+            }
+        }
+    }
+
+    private void settle(WaitingDeletion deletion, long nowMs) {
+        PartitionLog log = partition.log();
+        if (!replica.isLeader() || !spec.isTiered(cleanup) || deletion.beforeOffset() <= log.firstOffset()) {
+            requests.delete(
+                    deletion.beforeOffset(),
+                    Math.max(0, deletion.deadlineMs() - nowMs),
+                    done -> deletion.answer()
+                            .accept(new ReplicaEffect.CompleteDeletion(
+                                    done.requestId(),
+                                    done.code(),
+                                    done.message(),
+                                    done.code() == ErrorCode.NONE ? log.firstOffset() : -1)));
+        } else if (nowMs >= deletion.deadlineMs()) {
+            deletion.answer()
+                    .accept(OpenRequests.refusedDeletion(
+                            ErrorCode.REMOTE_STORAGE_UNAVAILABLE,
+                            "the start " + deletion.beforeOffset() + " was not recorded in remote storage in time"));
+        } else {
+            deletions.add(deletion);
+        }
+    }
+
+    void stop() {
+        isStopped = true;
+        held = null;
+        deletions.forEach(deletion -> requests.delete(deletion.beforeOffset(), 0, deletion.answer()));
+        deletions.clear();
+    }
+
+    public RemoteSpec spec() {
+        return spec;
+    }
+
+    // ---- for the uploader
+
+    /** The log as it is now; empty unless the replica leads in this epoch. */
+    public CompletableFuture<Optional<LocalLog>> look(int leaderEpoch) {
+        return CompletableFuture.supplyAsync(
+                () -> !isStopped && leads(leaderEpoch) ? Optional.of(localLog()) : Optional.empty(), partition.loop());
+    }
+
+    private LocalLog localLog() {
+        PartitionLog log = partition.log();
+        return new LocalLog(
+                log.logStartOffset(),
+                log.lastStableOffset(replica.highWatermark()),
+                replica.highWatermark(),
+                log.retained(),
+                log.compactionCheckpoint(),
+                deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max),
+                cleanup,
+                spec.config(),
+                partition.turns().retention().isClockSound().getAsBoolean());
+    }
+
+    public long localStartOffset() {
+        return partition.log().logStartOffset();
+    }
+
+    /** True while the replica waits for {@link #startAt} or {@link #endTransactions} to lead in this epoch. */
+    public boolean awaits(int leaderEpoch) {
+        PartitionConfiguration waiting = held;
+        return waiting != null && waiting.leaderEpoch() == leaderEpoch;
+    }
+
+    /**
+     * Empties the log of a waiting replica, which then goes on at an offset. It leads once its log reaches the remote
+     * end, and has no open transaction below it. The result is false if the replica does not wait in this epoch, or its
+     * disk has failed or is full.
+     */
+    public CompletableFuture<Boolean> startAt(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
+        return CompletableFuture.supplyAsync(
+                () -> change(leaderEpoch, () -> startOver(offset, producers)), partition.loop());
+    }
+
+    /** Appends batches of a backup after {@link #startAt}, with the same result. */
+    public CompletableFuture<Boolean> refill(int leaderEpoch, ByteBuffer batches) {
+        return CompletableFuture.supplyAsync(() -> change(leaderEpoch, () -> append(batches)), partition.loop());
+    }
+
+    /** The transactions whose outcomes a replica waits for, once its log reaches the remote end. */
+    public CompletableFuture<List<ProducerStatus>> unendedTransactions(int leaderEpoch) {
+        return CompletableFuture.supplyAsync(
+                () -> awaits(leaderEpoch) ? openBelowRemoteEnd() : List.of(), partition.loop());
+    }
+
+    /** Appends the markers that remote storage yields for those, and lets the replica lead. The result is as above. */
+    public CompletableFuture<Boolean> endTransactions(int leaderEpoch, List<TransactionMarker> markers) {
+        return CompletableFuture.supplyAsync(
+                () -> change(leaderEpoch, () -> end(leaderEpoch, markers)), partition.loop());
+    }
+
+    private boolean end(int leaderEpoch, List<TransactionMarker> markers) throws IOException {
+        long wallMs = partition.loop().clock().wallMs();
+        for (TransactionMarker marker : markers) {
+            partition.log().appendAsLeader(marker.toBatch(wallMs), leaderEpoch, wallMs);
+            LOG.info(
+                    "{}: the transaction of producer {} is ended with {}, as in remote storage",
+                    partition.name(),
+                    marker.producerId(),
+                    marker.outcome());
+        }
+        flushes.want();
+        flushes.startIfNeeded();
+        outcomesEpoch = leaderEpoch;
+        return true;
+    }
+
+    private boolean startOver(long offset, List<ProducerStates.Entry> producers) throws IOException {
+        // A backup may lack tombstones, so a follower with older records has to start over too.
+        partition.log().startOver(offset, spec.isBackup() ? spec.span().endOffset() : 0, producers);
+        LOG.info("{}: the log starts over at {}", partition.name(), offset);
+        partition.turns().logStartMoved(partition.id());
+        partition.on(new ReplicaEvent.LogReplaced());
+        return true;
+    }
+
+    private boolean append(ByteBuffer batches) throws IOException {
+        if (!partition.ports().room().take(batches.remaining())) {
+            throw new DiskFullException("the disk is full, except for the broker's reserve", null);
+        }
+        AppendResult result = partition
+                .log()
+                .appendAsFollower(batches, partition.loop().clock().wallMs());
+        if (result instanceof AppendResult.Refused refused) {
+            LOG.error("{}: the backup does not continue the log: {}", partition.name(), refused.message());
+            return false;
+        }
+        flushes.want();
+        flushes.startIfNeeded();
+        return true;
+    }
+
+    private interface LogChange {
+        boolean run() throws IOException;
+    }
+
+    private boolean change(int leaderEpoch, LogChange change) {
+        try {
+            if (!awaits(leaderEpoch) || replica.failure().isPresent() || !change.run()) {
+                return false;
+            }
+        } catch (DiskFullException full) {
+            LOG.warn("{}: no disk space to continue from remote storage: {}", partition.name(), full.getMessage());
+            return false;
+        } catch (IOException failed) {
+            partition.storageFailed(failed);
+            return false;
+        }
+        if (isReadyFor(leaderEpoch)) {
+            PartitionConfiguration released = held;
+            held = null;
+            partition.on(new ReplicaEvent.MetadataChanged(released));
+        }
+        return true;
+    }
+}

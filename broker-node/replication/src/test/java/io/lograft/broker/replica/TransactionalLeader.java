@@ -1,0 +1,235 @@
+package io.lograft.broker.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.state.ProducerStates;
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.log.state.SequenceCheck;
+import io.lograft.broker.participant.ProducerEpoch;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.participant.TransactionalProducerIds;
+import io.lograft.broker.participant.TransactionalWrite;
+import io.lograft.broker.statemachine.Driver;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.model.BrokerId;
+import io.lograft.model.EpochStart;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.SentSequences;
+import io.lograft.record.TransactionMarker.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The only replica of a partition, with one transactional producer. The test plays the coordinator. */
+final class TransactionalLeader {
+    static final long TIMEOUT_MS = 30_000;
+    private static final long PRODUCER_ID = TransactionalProducerIds.of(0, 7);
+    private static final BrokerId SELF = new BrokerId(1);
+
+    /** Each batch as "epoch:sequence", and each marker as "OUTCOME number". */
+    final List<String> log = new ArrayList<>();
+
+    final List<ReplicaEffect.Ask> questions = new ArrayList<>();
+    String transactionalId = "payments";
+    int batchBytes = 100;
+    boolean isFlushing = true;
+    boolean failsNextAppend;
+
+    private final ProducerStates producers = ProducerStates.of(List.of());
+    private final PartitionReplica replica = new PartitionReplica(new Port(), ReplicaSettings.DEFAULT, 0, 1);
+    private final Driver<ReplicaEvent, ReplicaEffect> driver;
+    private final Map<Long, ReplicaEvent.Produced> requests = new HashMap<>();
+    private final Map<Long, ErrorCode> codes = new HashMap<>();
+    private long nowMs = 1_000;
+    private long flushed;
+    private int leaderEpoch;
+
+    TransactionalLeader() {
+        driver = new Driver<>(replica::on, this::execute, () -> nowMs, Interceptor.none());
+        leadAgain();
+    }
+
+    void leadAgain() {
+        leaderEpoch++;
+        List<PartitionConfiguration.Member> members =
+                List.of(new PartitionConfiguration.Member(SELF, 1, true, false, true));
+        turn(new ReplicaEvent.MetadataChanged(new PartitionConfiguration(
+                SELF, 1, Optional.of(SELF), leaderEpoch, leaderEpoch, members, 1, FlushMode.COMMIT, -1)));
+    }
+
+    /** Sends a batch of one record, and returns the request's id. */
+    long records(int epoch, int sequence, TransactionFlow flow) {
+        ReplicaEvent.Produced event = request(
+                header(0, epoch, sequence),
+                flow == TransactionFlow.V2 ? SentSequences.EPOCH_PER_TRANSACTION : SentSequences.NONE,
+                new TransactionalWrite.Records(transactionalId, flow));
+        turn(event);
+        return event.requestId();
+    }
+
+    /** Writes the first batch of a transaction. */
+    void open(int epoch, TransactionFlow flow, int number) {
+        records(epoch, 0, flow);
+        answer(new TransactionReply.Admitted(number));
+    }
+
+    long marker(int epoch, TransactionFlow flow, int number, Outcome outcome) {
+        TransactionDecision decision = decision(epoch, flow, number, outcome);
+        ReplicaEvent.Produced event = markerRequest(new TransactionalWrite.Marker(decision), decision);
+        turn(event);
+        return event.requestId();
+    }
+
+    static TransactionDecision decision(int epoch, TransactionFlow flow, int number, Outcome outcome) {
+        short markerEpoch = (short) (flow == TransactionFlow.V2 ? epoch + 1 : epoch);
+        return new TransactionDecision(new ProducerEpoch(PRODUCER_ID, (short) epoch), markerEpoch, number, outcome);
+    }
+
+    /** Answers the oldest question. */
+    void answer(TransactionReply reply) {
+        turn(new ReplicaEvent.CoordinatorAnswered(questions.removeFirst(), reply));
+    }
+
+    /** As the shell, it ticks only if the replica asked for that. */
+    void pass(long ms) {
+        nowMs += ms;
+        if (replica.nextDeadlineMs() <= nowMs || flushed < log.size()) {
+            turn(ReplicaEvent.Tick.INSTANCE);
+        }
+    }
+
+    /** NONE for an acknowledgement, null while the request waits. */
+    ErrorCode code(long requestId) {
+        return codes.get(requestId);
+    }
+
+    private BatchHeader header(long offset, int epoch, int sequence) {
+        short attributes = (short) BatchHeader.TRANSACTIONAL_ATTRIBUTE;
+        return new BatchHeader(offset, batchBytes, 0, 0, attributes, 0, 0, 0, PRODUCER_ID, (short) epoch, sequence, 1);
+    }
+
+    private ReplicaEvent.Produced markerRequest(TransactionalWrite write, TransactionDecision decision) {
+        return request(BatchHeader.read(decision.marker().toBatch(0), 0), SentSequences.NONE, write);
+    }
+
+    private ReplicaEvent.Produced request(BatchHeader header, SentSequences sequences, TransactionalWrite write) {
+        ReplicaEvent.Produced event = new ReplicaEvent.Produced(
+                requests.size(),
+                header,
+                RequiredAcks.ALL,
+                nowMs + TIMEOUT_MS,
+                -1,
+                sequences,
+                ReplicaEvent.Produced.AT_LOG_END,
+                write);
+        requests.put(event.requestId(), event);
+        return event;
+    }
+
+    private void turn(ReplicaEvent event) {
+        driver.on(event);
+        flushed = isFlushing ? log.size() : flushed;
+        driver.on(ReplicaEvent.TurnEnded.INSTANCE);
+    }
+
+    private ReplicaEvent execute(ReplicaEffect effect) {
+        switch (effect) {
+            case ReplicaEffect.Append append -> {
+                if (failsNextAppend) {
+                    failsNextAppend = false;
+                    return new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, "full");
+                }
+                assertThat(append.baseOffset()).isEqualTo(log.size());
+                append(requests.get(append.requestId()));
+            }
+            case ReplicaEffect.Complete complete -> {
+                ErrorCode code =
+                        complete.outcome() instanceof ProduceOutcome.Refused refused ? refused.code() : ErrorCode.NONE;
+                assertThat(codes.put(complete.requestId(), code))
+                        .as("an earlier answer")
+                        .isNull();
+            }
+            case ReplicaEffect.Ask ask -> questions.add(ask);
+            case ReplicaEffect.ResumeParked resume -> driver.on(new ReplicaEvent.ParkedDue(resume.producerId()));
+            case ReplicaEffect.EndOrphan orphan ->
+                driver.on(markerRequest(orphan.end(), orphan.end().decision()));
+            default -> {} // There are no followers and no controller.
+        }
+        return null;
+    }
+
+    private void append(ReplicaEvent.Produced event) {
+        switch (event.transaction()) {
+            case TransactionalWrite.Records records -> {
+                BatchHeader sent = event.header();
+                producers.appended(header(log.size(), sent.producerEpoch(), sent.baseSequence()), 0);
+                log.add(sent.producerEpoch() + ":" + sent.baseSequence());
+            }
+            case TransactionalWrite.Marker marker -> append(marker.decision());
+            case TransactionalWrite.OrphanEnd end -> append(end.decision());
+        }
+    }
+
+    private void append(TransactionDecision decision) {
+        var unused = producers.controlAppended(decision.marker().toBatch(0).putLong(0, log.size()), 0, 0);
+        log.add(decision.outcome() + " " + decision.number());
+    }
+
+    private final class Port implements ReplicaLog {
+        @Override
+        public long logStartOffset() {
+            return 0;
+        }
+
+        @Override
+        public long recordedLogStartOffset() {
+            return 0;
+        }
+
+        @Override
+        public long logEndOffset() {
+            return log.size();
+        }
+
+        @Override
+        public long flushedOffset() {
+            return flushed;
+        }
+
+        @Override
+        public List<EpochStart> epochs() {
+            return List.of();
+        }
+
+        @Override
+        public int lastEpoch() {
+            return -1;
+        }
+
+        @Override
+        public FlushMode flushMode() {
+            return FlushMode.COMMIT;
+        }
+
+        @Override
+        public ProducerStatus producer(long producerId) {
+            return producers.status(producerId);
+        }
+
+        @Override
+        public List<ProducerStatus> openTransactions() {
+            return producers.openTransactions();
+        }
+
+        @Override
+        public SequenceCheck checkSequence(BatchHeader header, SentSequences sent) {
+            return producers.check(header, sent);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.lograft.broker.api;
+
+import io.lograft.broker.api.admin.AdminServiceApi;
+import io.lograft.broker.api.deletion.RecordDeletions;
+import io.lograft.broker.api.leadership.AssignmentOperations;
+import io.lograft.broker.api.leadership.FencingHistory;
+import io.lograft.broker.api.leadership.LeadershipOperations;
+import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.fuzz.FuzzChecks;
+import io.lograft.broker.fuzz.FuzzedService;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.ratis.QuorumStatus;
+import io.lograft.model.BrokerId;
+import io.lograft.model.FlushMode;
+import io.lograft.proto.v1.ChangeVotersResponse;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Requests of administrators from the bytes on, as gRPC hands them over: through the guard against malformed messages and
+ * the service to the rules of the metadata. See {@link FuzzedService}.
+ */
+public final class AdminRequestFuzz {
+    private static final int EXPANDED_BYTES = 16 << 20;
+
+    private AdminRequestFuzz() {}
+
+    public static void fuzzerTestOneInput(byte[] input) {
+        FuzzChecks.withinMemory(
+                input.length, EXPANDED_BYTES, () -> new FuzzedService(service().bindService(), () -> {}).call(input));
+    }
+
+    private static AdminServiceApi service() {
+        ClusterFixture cluster = new ClusterFixture();
+        cluster.topic("orders", 2);
+        return new AdminServiceApi(
+                cluster,
+                cluster,
+                new TopicChanges(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
+                new QuorumAdmin(
+                        new QuorumReader(new Facts(cluster), broker -> Optional.empty()),
+                        broker -> CompletableFuture.completedFuture(Optional.empty()),
+                        change -> CompletableFuture.completedFuture(ChangeVotersResponse.getDefaultInstance())),
+                new LeadershipOperations(
+                        cluster, cluster, new PartitionChanges(cluster, cluster), new FencingHistory()),
+                new AssignmentOperations(new PartitionChanges(cluster, cluster)),
+                new RecordDeletions(
+                        cluster,
+                        new LeaderDeletions(
+                                cluster,
+                                new PartitionRegistry(),
+                                new NothingElse(),
+                                () -> CompletableFuture.completedFuture(null)),
+                        broker -> Optional.empty()));
+    }
+
+    private record Facts(ClusterFixture cluster) implements QuorumReader.Facts {
+        @Override
+        public BrokerId self() {
+            return cluster.self();
+        }
+
+        @Override
+        public Optional<BrokerId> controller() {
+            return cluster.controller();
+        }
+
+        @Override
+        public Optional<QuorumStatus> status() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Set<BrokerId> stalled() {
+            return Set.of();
+        }
+
+        @Override
+        public Map<BrokerId, Long> wrongClocks() {
+            return Map.of();
+        }
+    }
+}

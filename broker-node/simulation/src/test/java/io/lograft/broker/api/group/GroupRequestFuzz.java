@@ -1,0 +1,76 @@
+package io.lograft.broker.api.group;
+
+import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.fuzz.FuzzChecks;
+import io.lograft.broker.fuzz.FuzzedBroker;
+import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.fuzz.FuzzedService;
+import io.lograft.broker.fuzz.FuzzedState;
+import io.lograft.broker.group.Group;
+import io.lograft.broker.group.GroupKind;
+import io.lograft.broker.group.GroupSettings;
+import io.lograft.broker.group.classic.ClassicGroup;
+import io.lograft.broker.group.consumer.ConsumerGroup;
+import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.group.share.ShareGroup;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.InternalTopic;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Requests of consumer groups, from the bytes to a real coordinator with its log, and back: several calls, each after two
+ * bytes with its size. Some wait for other members, whom an input may bring. See {@link FuzzedService}.
+ */
+public final class GroupRequestFuzz {
+    private static final int EXPANDED_BYTES_MAX = 4 << 20;
+
+    private GroupRequestFuzz() {}
+
+    public static void fuzzerTestOneInput(byte[] input) {
+        FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
+            try (FuzzedBroker broker = new FuzzedBroker()) {
+                FuzzedService service = new FuzzedService(service(broker).bindService(), broker::settle);
+                broker.settle();
+                for (byte[] call : FuzzedService.split(input)) {
+                    service.callThatMayWait(call);
+                }
+                broker.checkLogs();
+            }
+        });
+    }
+
+    private static GroupServiceApi service(FuzzedBroker broker) {
+        FuzzedMetadata metadata = new FuzzedMetadata();
+        metadata.topic(FuzzedBroker.OFFSETS.topic(), InternalTopic.OFFSETS.topicName(), 1);
+        metadata.topic(FuzzedBroker.TOPIC, "orders", 3);
+        GroupCoordinators coordinators = new GroupCoordinators(
+                broker.loops(),
+                () -> true,
+                metadata::image,
+                GroupSettings.DEFAULT,
+                GroupRequestFuzz::create,
+                (reader, name) -> true);
+        broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
+        CoordinatorTopic topic = new CoordinatorTopic(
+                InternalTopic.OFFSETS,
+                metadata::image,
+                metadata::submit,
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+        FuzzedState state = new FuzzedState(metadata);
+        return new GroupServiceApi(
+                coordinators,
+                new GroupCoordination(coordinators, topic, () -> CompletableFuture.completedFuture(null)),
+                state,
+                new NothingElse());
+    }
+
+    private static Group create(String groupId, GroupKind kind) {
+        return switch (kind) {
+            case CLASSIC -> new ClassicGroup(groupId);
+            case CONSUMER -> new ConsumerGroup(groupId);
+            case SHARE -> new ShareGroup(groupId);
+        };
+    }
+}

@@ -1,0 +1,224 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.log.CommittedRead;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.ReadLimit;
+import io.lograft.broker.participant.TransactionFlow;
+import io.lograft.broker.replica.FetchVerdict;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.read.AbortedBatches;
+import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.service.read.ReadBuffers;
+import io.lograft.broker.service.read.ReadCursor;
+import io.lograft.broker.service.read.ReadJudge;
+import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.service.read.ReadStart;
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Isolation;
+import io.lograft.model.PartitionId;
+import io.lograft.record.SentSequences;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/**
+ * The front of one process for simulated clients, with the real {@link ProduceIntake} and {@link PartitionReader} behind
+ * it. A read takes one step: the replica is asked directly, and a barrier shows the quorum's newest image at once.
+ */
+final class SimFront {
+    private static final long PRODUCE_TIMEOUT_MS = 10_000;
+    private static final int READ_BYTES_MAX = 2_000;
+
+    private final SimCluster cluster;
+    private final SimProcess process;
+    private final ProduceIntake.Environment intakes;
+    private final LeaderOffsets offsets;
+    private final PartitionReader reader;
+    private final ReadBuffers buffers = ReadBuffers.onHeap();
+
+    /** What a consumer is told: batches, or a refusal. */
+    record Fetched(List<SimBatch> batches, AbortedBatches aborted, Optional<FetchVerdict.Refused> refusal) {}
+
+    SimFront(SimCluster cluster, SimProcess process) {
+        PartitionRegistry registry = process.member().registry();
+        this.cluster = cluster;
+        this.process = process;
+        Leaderships leaderships =
+                new OwnRacks(new ImageFacts(() -> cluster.quorum().image()));
+        LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
+        intakes = new ProduceIntake.Environment(
+                registry,
+                leaderships,
+                process.threads().loops("codec", 1, process.machine().clock()));
+        ReadJudge judge = new ReadJudge(
+                leaderships,
+                barrier,
+                (partition, place) -> CompletableFuture.completedFuture(process.replica(partition.id())
+                        .core()
+                        .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch())));
+        ReadSource source = cluster.tiering()
+                .map(run -> run.start(process))
+                .orElseGet(() -> new MistakenSource(cluster.mutation()));
+        offsets = new LeaderOffsets(registry, leaderships, barrier, Runnable::run);
+        reader = new PartitionReader(registry, leaderships, judge, offsets, source);
+    }
+
+    ProduceIntake.Environment intakes() {
+        return intakes;
+    }
+
+    LeaderOffsets offsets() {
+        return offsets;
+    }
+
+    PartitionReader reader() {
+        return reader;
+    }
+
+    /** A batch with acks=all arrives. It has an intake of its own, as the simulator has no connections of clients. */
+    void produce(
+            PartitionId partition,
+            ByteBuffer bytes,
+            int leaderEpoch,
+            SentSequences sent,
+            Consumer<ProduceOutcome> answer) {
+        accept(batch(partition, bytes, leaderEpoch, sent), answer);
+    }
+
+    CompletableFuture<ProduceOutcome> produceInTransaction(
+            PartitionId partition, ByteBuffer bytes, String transactionalId, TransactionFlow flow) {
+        CompletableFuture<ProduceOutcome> answer = new CompletableFuture<>();
+        accept(batch(partition, bytes, -1, SentSequences.NONE).inTransaction(transactionalId, flow), answer::complete);
+        return answer;
+    }
+
+    private static ProduceIntake.Batch batch(
+            PartitionId partition, ByteBuffer bytes, int leaderEpoch, SentSequences sent) {
+        return new ProduceIntake.Batch(
+                partition, bytes, RequiredAcks.ALL, PRODUCE_TIMEOUT_MS, leaderEpoch, sent, Optional.empty());
+    }
+
+    private void accept(ProduceIntake.Batch batch, Consumer<ProduceOutcome> answer) {
+        new ProduceIntake(intakes, 0, () -> {}).accept(batch, (outcome, appendTimeMs) -> answer.accept(outcome));
+    }
+
+    Fetched fetch(PartitionId partition, long offset, int leaderEpoch, int lastReadEpoch) {
+        return fetch(
+                partition,
+                new ReadStart(
+                        offset,
+                        leaderEpoch,
+                        lastReadEpoch,
+                        ReadStart.Style.STREAM,
+                        Isolation.UNCOMMITTED,
+                        clientRack()));
+    }
+
+    Fetched fetchCommitted(PartitionId partition, long offset) {
+        return fetch(
+                partition, new ReadStart(offset, -1, -1, ReadStart.Style.STREAM, Isolation.COMMITTED, clientRack()));
+    }
+
+    /** A consumer that names a rack is in that of the broker that it asks. */
+    private String clientRack() {
+        return cluster.readsFromFollowers() ? Integer.toString(process.id()) : "";
+    }
+
+    private Fetched fetch(PartitionId partition, ReadStart start) {
+        try (ReadCursor cursor = reader.open(partition, start, Runnable::run, () -> {});
+                ReadBuffers.Loan loan = buffers.loan()) {
+            if (!cursor.isJudged()) {
+                throw new AssertionError("no verdict on " + start + " in " + partition);
+            }
+            List<SimBatch> batches = new ArrayList<>();
+            AbortedBatches aborted = AbortedBatches.NONE;
+            if (cursor.look()) {
+                ReadCursor.Batches read = cursor.read(READ_BYTES_MAX, Integer.MAX_VALUE, loan);
+                read.slices().forEach(slice -> batches.addAll(SimBatch.decode(slice)));
+                aborted = read.aborted();
+            }
+            if (cluster.readsFromFollowers()
+                    && !process.replica(partition).core().isLeader()) {
+                checkFollower(partition, start, cursor.refusal());
+                cluster.countFollowerBatches(batches.size());
+                batches.forEach(batch -> requireCommitted(partition, batch));
+            }
+            return new Fetched(batches, aborted, cursor.refusal());
+        }
+    }
+
+    private void checkFollower(PartitionId partition, ReadStart start, Optional<FetchVerdict.Refused> refusal) {
+        ErrorCode code = refusal.map(FetchVerdict.Refused::code).orElse(ErrorCode.NONE);
+        if (code == ErrorCode.OFFSET_OUT_OF_RANGE || code == ErrorCode.LOG_TRUNCATED) {
+            throw Invariant.P4.broken(
+                    "follower " + process.id() + " of " + partition + " answers " + start + " with " + code);
+        }
+    }
+
+    private void requireCommitted(PartitionId partition, SimBatch batch) {
+        // The batches of a compacted log are not those that were committed. Its readers check them.
+        if (!cluster.compacts() && !cluster.checker().wasCommitted(partition, batch)) {
+            throw Invariant.R4.broken(
+                    "follower " + process.id() + " of " + partition + " shows " + batch + ", which is not committed");
+        }
+    }
+
+    /** Each broker has a rack of its own. */
+    private record OwnRacks(Leaderships facts) implements Leaderships {
+        @Override
+        public Absence absence(PartitionId partition) {
+            return facts.absence(partition);
+        }
+
+        @Override
+        public String rack(BrokerId broker) {
+            return Integer.toString(broker.value());
+        }
+    }
+
+    /** The local logs, with the mistakes that can be planted in a read. */
+    private record MistakenSource(Mutation mutation) implements ReadSource {
+        @Override
+        public ReadSource local() {
+            return this;
+        }
+
+        @Override
+        public LogRead read(
+                PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
+                throws IOException {
+            boolean isUnlimited = mutation == Mutation.READS_ABOVE_THE_LIMIT
+                    || (mutation == Mutation.FOLLOWER_SERVES_ITS_WHOLE_LOG
+                            && !partition.view().isLeader());
+            return LOCAL.read(partition, offset, size, isUnlimited ? Long.MAX_VALUE : limit, memory);
+        }
+
+        @Override
+        public CommittedRead readCommitted(
+                PartitionRuntime partition, long offset, ReadLimit size, long limit, IntFunction<ByteBuffer> memory)
+                throws IOException {
+            long end = mutation == Mutation.READS_ABOVE_THE_STABLE_OFFSET
+                            || (mutation == Mutation.FOLLOWER_IGNORES_THE_STABLE_OFFSET
+                                    && !partition.view().isLeader())
+                    ? partition.view().highWatermark()
+                    : limit;
+            CommittedRead read = LOCAL.readCommitted(partition, offset, size, end, memory);
+            return mutation == Mutation.ABORTS_NOT_LISTED ? new CommittedRead(read.read(), List.of()) : read;
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.lograft.broker.sim;
+
+import io.grpc.BindableService;
+import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.OffsetSpan;
+import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.QueueReport;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.runtime.QueueLeaders;
+import io.lograft.broker.queue.runtime.QueueSettings;
+import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The real queues of one process, wired as in a broker. It shows the {@link QueueChecker} what they are asked and what
+ * they answer. The mistakes that can be planted here are those of a front.
+ */
+final class SimQueueHost {
+    private static final long MEMORY_BYTES = 64 << 20;
+
+    private final SimCluster cluster;
+    private final SimProcess process;
+    private final Mutation mutation;
+    private final QueueLeaders queues;
+
+    SimQueueHost(SimCluster cluster, SimProcess process) {
+        this.cluster = cluster;
+        this.process = process;
+        this.mutation = cluster.mutation();
+        ClusterMember member = process.member();
+        // The run creates the topic with an id of its own choice, as a broker's choice is not repeatable.
+        CoordinatorTopic topic = new CoordinatorTopic(
+                InternalTopic.QUEUES,
+                member.session()::image,
+                create -> CompletableFuture.completedFuture(CommandReply.OK),
+                new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
+        // The simulator has no share groups, so each broker confirms the queue's name.
+        QueueNames names = new QueueNames(
+                queue -> new CoordinatorLocation.Found(process.brokerId()),
+                queue -> CompletableFuture.completedFuture(QueueNames.Existence.CONFIRMED));
+        queues = QueueLeaders.attach(
+                new QueueLeaders.Cluster(
+                        process.brokerId(),
+                        member.session()::image,
+                        member.peers()::channelTo,
+                        topic,
+                        names,
+                        (queue, added) -> CompletableFuture.completedFuture(null)),
+                new QueueLeaders.Local(
+                        process.front().intakes(),
+                        process.front().reader(),
+                        process.front().offsets(),
+                        process.threads()
+                                .loops(
+                                        "queue",
+                                        cluster.world().between(1, 2),
+                                        process.machine().clock()),
+                        MEMORY_BYTES),
+                new QueueSettings(setting -> Optional.empty()));
+        member.session().addListener(queues::imageChanged);
+    }
+
+    BindableService peerService() {
+        return queues.peerService();
+    }
+
+    CompletableFuture<QueueReport> command(PartitionId partition, QueueCommand command) {
+        return queues.command(SimQueues.QUEUE, partition, command);
+    }
+
+    /** A worker's session, for one partition. */
+    final class Session {
+        final String member;
+        final WorkerKind kind;
+        final PartitionId partition;
+        private final QueueChecker checker = cluster.queues().orElseThrow().checker();
+        private final QueueWorker real;
+        private boolean isClosed;
+
+        Session(String member, WorkerKind kind, PartitionId partition) {
+            this.member = member;
+            this.kind = kind;
+            this.partition = partition;
+            real = queues.open(
+                    SimQueues.QUEUE,
+                    mutation == Mutation.LEASE_HOLDER_NOT_CHECKED ? "any" : member,
+                    mutation == Mutation.KAFKA_WORKER_TAKEN_FOR_NATIVE ? WorkerKind.NATIVE : kind,
+                    QueueWorker.Listener.NONE);
+        }
+
+        CompletableFuture<List<PartitionId>> awaitWork(long waitMs) {
+            return real.awaitWork(List.of(partition), waitMs);
+        }
+
+        CompletableFuture<List<Acquired>> acquire(Demand demand) {
+            return watched(
+                    real.acquire(demand),
+                    answer -> answer.stream()
+                            .filter(acquired -> acquired.error() == ErrorCode.NONE)
+                            .forEach(acquired -> checker.delivered(this, demand.company(), acquired)));
+        }
+
+        CompletableFuture<Settled> settle(List<Settlement> settlements) {
+            Consumer<Settled> answered = checker.settling(this, settlements);
+            return watched(
+                    real.settle(
+                            partition, settlements.stream().map(this::translate).toList()),
+                    answered);
+        }
+
+        private Settlement translate(Settlement said) {
+            if (mutation == Mutation.UNTRIED_TAKEN_FOR_DONE && said.kind() == Settlement.Kind.UNTRIED) {
+                return new Settlement(said.first(), said.last(), Settlement.Kind.ACCEPT);
+            }
+            return mutation == Mutation.PAUSES_NOT_PASSED_ON
+                    ? new Settlement(said.first(), said.last(), said.kind())
+                    : said;
+        }
+
+        CompletableFuture<Settled> reclaim(List<OffsetSpan> spans) {
+            return real.reclaim(partition, spans);
+        }
+
+        /** A process that has lost its power may finish its step, but sends nothing. */
+        private <R> CompletableFuture<R> watched(CompletableFuture<R> answer, Consumer<R> watcher) {
+            return answer.thenApply(value -> {
+                if (process.isAlive()) {
+                    watcher.accept(value);
+                }
+                return value;
+            });
+        }
+
+        /** The broker notices that the connection has ended. */
+        void close() {
+            process.serve(() -> {
+                isClosed = true;
+                var unused = real.close();
+            });
+        }
+
+        boolean isClosed() {
+            return isClosed;
+        }
+
+        /** As this broker knows it now; -1 if it has no replica. */
+        int leaderEpoch() {
+            ReplicaWatch replica = process.replica(partition);
+            return replica == null ? -1 : replica.runtime().view().leaderEpoch();
+        }
+
+        @Override
+        public String toString() {
+            return member + " at " + process.id() + "/" + cluster.nameOf(partition);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.log.retention.RetainedSegment;
+import io.lograft.broker.remote.RemoteEffect;
+import io.lograft.broker.remote.RemoteEvent;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.statemachine.Driver;
+import io.lograft.broker.statemachine.Interceptor;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Traces the steps of one leader's {@link RemoteLog}, and plants the deliberate mistakes of uploads at its edges. */
+final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
+    private final SimCluster cluster;
+    private final SimProcess process;
+    private final PartitionId partition;
+    private RemoteEffect running;
+
+    TieringMistakes(SimCluster cluster, SimProcess process, PartitionId partition) {
+        this.cluster = cluster;
+        this.process = process;
+        this.partition = partition;
+    }
+
+    @Override
+    public RemoteEvent execute(RemoteEffect effect, Driver.Shell<RemoteEvent, RemoteEffect> shell) {
+        cluster.world().trace(() -> this + " => " + effect);
+        running = effect;
+        return shell.execute(effect);
+    }
+
+    @Override
+    public RemoteEvent deliver(RemoteEvent event) {
+        Mutation mutation = cluster.mutation();
+        cluster.world().trace(() -> this + " " + event);
+        return switch (event) {
+            case RemoteEvent.Uploaded uploaded
+            when mutation == Mutation.LOCAL_RECORDS_DROPPED_BEFORE_THE_COMMIT -> {
+                long end = uploaded.object().nextOffset();
+                Optional.ofNullable(process.replica(partition))
+                        .ifPresent(replica -> replica.runtime().deliver(new ReplicaEvent.RetentionDue(end)));
+                yield event;
+            }
+            case RemoteEvent.Failed failed
+            when mutation == Mutation.FAILED_MANIFEST_COMMITTED && running instanceof RemoteEffect.StoreManifest ->
+                new RemoteEvent.Succeeded();
+            case RemoteEvent.KeysListed listed
+            when mutation == Mutation.SWEEP_IGNORES_PAGES -> new RemoteEvent.KeysListed(listed.keys(), List.of());
+            case RemoteEvent.KeysListed listed
+            when mutation == Mutation.LEFTOVERS_NOT_SWEPT -> new RemoteEvent.KeysListed(List.of(), listed.objects());
+            case RemoteEvent.Looked look
+            when mutation == Mutation.UPLOADS_ABOVE_THE_HIGH_WATERMARK ->
+                changed(
+                        look,
+                        look.log().segments().getLast().nextOffset(),
+                        look.log().segments());
+            case RemoteEvent.Looked look
+            when mutation == Mutation.UPLOADED_BYTES_COUNT_TWICE ->
+                changed(look, look.log().stableOffset(), withUploadedBytes(look));
+            default -> event;
+        };
+    }
+
+    /** The newest segment also counts the bytes of the local segments that are uploaded. */
+    private static List<RetainedSegment> withUploadedBytes(RemoteEvent.Looked look) {
+        List<RetainedSegment> segments = new ArrayList<>(look.log().segments());
+        RetainedSegment last = segments.removeLast();
+        long uploadedBytes = segments.stream()
+                .filter(segment ->
+                        segment.nextOffset() <= look.pointer().extent().endOffset())
+                .mapToLong(RetainedSegment::sizeBytes)
+                .sum();
+        segments.add(new RetainedSegment(
+                last.baseOffset(),
+                last.nextOffset(),
+                last.sizeBytes() + uploadedBytes,
+                last.maxTimestampMs(),
+                last.lastAppendMs()));
+        return segments;
+    }
+
+    private static RemoteEvent changed(RemoteEvent.Looked look, long stableOffset, List<RetainedSegment> segments) {
+        LocalLog log = look.log();
+        return new RemoteEvent.Looked(
+                new LocalLog(
+                        log.startOffset(),
+                        stableOffset,
+                        log.highWatermark(),
+                        segments,
+                        log.compaction(),
+                        log.wantedStartOffset(),
+                        log.cleanup(),
+                        log.tier(),
+                        log.isClockSound()),
+                look.pointer(),
+                look.topic(),
+                look.wallMs());
+    }
+
+    @Override
+    public String toString() {
+        return "uploader " + process.id() + "/" + cluster.nameOf(partition);
+    }
+}

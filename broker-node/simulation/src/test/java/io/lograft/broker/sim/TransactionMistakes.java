@@ -1,0 +1,63 @@
+package io.lograft.broker.sim;
+
+import io.lograft.broker.log.state.ProducerStatus;
+import io.lograft.broker.participant.TransactionDecision;
+import io.lograft.broker.participant.TransactionReply;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.model.InternalTopic;
+import io.lograft.record.TransactionMarker.Outcome;
+
+/** The deliberate mistakes about transactions and other coordinators that are planted in the events and the log of a replica. */
+final class TransactionMistakes {
+    private TransactionMistakes() {}
+
+    /** The event that the replica gets instead. */
+    static ReplicaEvent deliver(Mutation mutation, ReplicaWatch replica, ReplicaEvent event) {
+        if (mutation == Mutation.HELD_TAKEN_FOR_ORPHAN
+                && event
+                        instanceof
+                        ReplicaEvent.CoordinatorAnswered(ReplicaEffect.AskOutcome asked, TransactionReply.Held held)) {
+            TransactionDecision abort = new TransactionDecision(
+                    asked.producer(), asked.producer().epoch(), Math.max(asked.lastMarkerNumber(), 0), Outcome.ABORT);
+            return new ReplicaEvent.CoordinatorAnswered(asked, new TransactionReply.Orphaned(abort));
+        }
+        if (mutation == Mutation.ORPHANS_NOT_ENDED
+                && event
+                        instanceof
+                        ReplicaEvent.CoordinatorAnswered(ReplicaEffect.AskOutcome asked, TransactionReply any)) {
+            return new ReplicaEvent.CoordinatorAnswered(asked, new TransactionReply.Held("any"));
+        }
+        if ((mutation == Mutation.DECISIONS_NOT_AWAITED || mutation == Mutation.QUEUE_STATE_NOT_AWAITED)
+                && event instanceof ReplicaEvent.Produced write
+                && replica.runtime()
+                        .internalTopic()
+                        .filter(topic -> topic != InternalTopic.OFFSETS)
+                        .isPresent()) {
+            return new ReplicaEvent.Produced(
+                    write.requestId(),
+                    write.header(),
+                    RequiredAcks.LEADER,
+                    write.deadlineMs(),
+                    write.clientLeaderEpoch(),
+                    write.sequences(),
+                    write.atOffset());
+        }
+        return event;
+    }
+
+    /** A producer as the leader sees it. */
+    static ProducerStatus seen(Mutation mutation, ProducerStatus real) {
+        return mutation == Mutation.MARKER_NUMBERS_IGNORED
+                ? new ProducerStatus(
+                        real.producerId(),
+                        real.epoch(),
+                        real.lastSequence(),
+                        real.timestampMs(),
+                        ProducerStatus.NONE,
+                        real.openOffset(),
+                        real.openedMs())
+                : real;
+    }
+}

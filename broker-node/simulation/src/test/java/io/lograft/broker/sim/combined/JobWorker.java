@@ -1,0 +1,119 @@
+package io.lograft.broker.sim.combined;
+
+import io.lograft.broker.queue.Acquired;
+import io.lograft.broker.queue.Demand;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.WorkerKind;
+import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.sim.world.SimWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A worker of the queue, which visits its partitions in turn. Until the faults heal it also retries, rejects and stalls. */
+final class JobWorker {
+    private final CombinedCluster cluster;
+    private final SimWorld world;
+    private final JobLedger jobs;
+    private final String member;
+    private final CombinedClient client;
+    private final Map<SimProcess, QueueWorker> sessions = new HashMap<>();
+    private int turn;
+
+    JobWorker(CombinedCluster cluster, JobLedger jobs, String member) {
+        this.cluster = cluster;
+        this.world = cluster.run().world();
+        this.jobs = jobs;
+        this.member = member;
+        this.client = new CombinedClient(cluster);
+    }
+
+    void next() {
+        cluster.after(world.between(20, 500), () -> {
+            List<Incarnation> partitions = cluster.partitions(CombinedTopics.JOBS);
+            if (partitions.isEmpty()) {
+                next();
+            } else {
+                acquire(partitions.get(turn++ % partitions.size()));
+            }
+        });
+    }
+
+    private QueueWorker session(CombinedBroker broker) {
+        return sessions.computeIfAbsent(
+                broker.process(),
+                absent -> broker.queues().open(QueueWork.QUEUE, member, WorkerKind.KAFKA, QueueWorker.Listener.NONE));
+    }
+
+    private void acquire(Incarnation partition) {
+        Demand demand = new Demand(List.of(partition.id()), world.between(1, 20), 1 << 20, true, 50);
+        client.<List<SeenRecord>>toLeader(
+                partition.id(),
+                (broker, at) -> session(broker).acquire(demand).thenApply(answer -> delivered(broker, answer)),
+                reply -> {
+                    List<SeenRecord> records = reply.orElse(List.of());
+                    if (records.isEmpty()) {
+                        next();
+                    } else {
+                        boolean stalls = !cluster.isHealed() && world.chance(0.03);
+                        cluster.after(world.between(0, stalls ? 3_000 : 50), () -> settle(partition, records));
+                    }
+                });
+    }
+
+    /** A process that has lost its power may finish its step, but sends nothing. */
+    private List<SeenRecord> delivered(CombinedBroker broker, List<Acquired> answer) {
+        List<SeenRecord> records = new ArrayList<>();
+        for (Acquired acquired : broker.process().isAlive() ? answer : List.<Acquired>of()) {
+            world.trace(() -> member + " at broker " + broker.process().id() + " gets " + acquired.spans() + " "
+                    + acquired.error() + " " + acquired.message());
+            for (SeenRecord record : SeenRecord.in(acquired.batches(), header -> true)) {
+                if (acquired.spans().stream()
+                        .anyMatch(span -> span.first() <= record.offset() && record.offset() <= span.last())) {
+                    jobs.delivered(cluster, acquired.partition(), record);
+                    records.add(record);
+                }
+            }
+        }
+        return records;
+    }
+
+    private void settle(Incarnation partition, List<SeenRecord> records) {
+        List<Settlement> settlements = new ArrayList<>();
+        List<SeenRecord> accepted = new ArrayList<>();
+        for (SeenRecord record : records) {
+            Settlement.Kind kind = verdict();
+            settlements.add(new Settlement(record.offset(), record.offset(), kind));
+            if (kind == Settlement.Kind.ACCEPT) {
+                jobs.accepted(record);
+                accepted.add(record);
+            } else if (kind == Settlement.Kind.REJECT) {
+                jobs.rejected(cluster, record);
+            }
+        }
+        client.<Settled>toLeader(
+                partition.id(),
+                (broker, at) -> cluster.has(partition)
+                        ? session(broker).settle(partition.id(), settlements)
+                        : new CompletableFuture<>(),
+                reply -> {
+                    world.trace(() -> member + " settles " + settlements + " in " + partition + " -> " + reply);
+                    if (reply.equals(Optional.of(Settled.OK))) {
+                        accepted.forEach(record -> jobs.confirmed(cluster, record));
+                    }
+                    next();
+                });
+    }
+
+    private Settlement.Kind verdict() {
+        if (cluster.isHealed() || world.chance(0.75)) {
+            return Settlement.Kind.ACCEPT;
+        }
+        return world.chance(0.5) ? Settlement.Kind.REJECT : Settlement.Kind.RETRY;
+    }
+}

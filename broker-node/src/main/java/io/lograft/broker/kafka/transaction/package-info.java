@@ -1,6 +1,0 @@
-/**
- * Kafka's requests about transactions: those of producers, and those of tools that look at transactions or abort them.
- * The version of each request chooses between the classic flow and V2. {@link
- * io.lograft.broker.service.TransactionCoordination} decides.
- */
-package io.lograft.broker.kafka.transaction;
