@@ -22,7 +22,7 @@ import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.broker.BackgroundStart.Return;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.record.Compression;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -186,7 +186,7 @@ public final class BrokerMain {
         Map<String, String> read = new TreeMap<>(reading.changes());
         // The process in the background sees no listener that says PLAINTEXT; this one checks whether that is enough.
         read.putIfAbsent(
-                SettingTable.SECURITY_MODE.key(),
+                SecuritySettingTable.SECURITY_MODE.key(),
                 reading.config().security().mode().word());
         List<String> sets = read.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())

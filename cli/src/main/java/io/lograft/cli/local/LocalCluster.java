@@ -7,7 +7,7 @@ import io.lograft.cli.Patience;
 import io.lograft.cli.broker.BrokerLauncher;
 import io.lograft.cli.security.SecurityDirectory;
 import io.lograft.client.Credentials;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -315,8 +315,8 @@ public final class LocalCluster {
     /** Gives all brokers these settings of remote storage. The URL is for good; the others may change while they are stopped. */
     public void useRemoteStorage(Map<String, String> settings) throws IOException {
         Map<String, String> present = layout.remoteStorage();
-        String url = settings.get(SettingTable.REMOTE_URL.key());
-        String presentUrl = present.getOrDefault(SettingTable.REMOTE_URL.key(), url);
+        String url = settings.get(RemoteSettingTable.REMOTE_URL.key());
+        String presentUrl = present.getOrDefault(RemoteSettingTable.REMOTE_URL.key(), url);
         if (!presentUrl.equals(url)) {
             throw new CliFailure(
                     "INVALID_CONFIG",

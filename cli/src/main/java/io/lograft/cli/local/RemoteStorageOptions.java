@@ -2,7 +2,7 @@ package io.lograft.cli.local;
 
 import io.lograft.broker.remote.store.S3Access;
 import io.lograft.cli.CliFailure;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,13 +57,13 @@ final class RemoteStorageOptions {
                 throw new CliFailure(
                         "INVALID_CONFIG",
                         fault.get()
-                                .replace(SettingTable.REMOTE_URL.key(), "--remote-storage")
+                                .replace(RemoteSettingTable.REMOTE_URL.key(), "--remote-storage")
                                 .replace("remote.storage.", "--remote-storage-"));
             }
-            settings.put(SettingTable.REMOTE_URL.key(), url);
-            access.endpoint().ifPresent(value -> settings.put(SettingTable.REMOTE_ENDPOINT.key(), value));
-            access.region().ifPresent(value -> settings.put(SettingTable.REMOTE_REGION.key(), value));
-            access.credentials().ifPresent(value -> settings.put(SettingTable.REMOTE_CREDENTIALS.key(), value));
+            settings.put(RemoteSettingTable.REMOTE_URL.key(), url);
+            access.endpoint().ifPresent(value -> settings.put(RemoteSettingTable.REMOTE_ENDPOINT.key(), value));
+            access.region().ifPresent(value -> settings.put(RemoteSettingTable.REMOTE_REGION.key(), value));
+            access.credentials().ifPresent(value -> settings.put(RemoteSettingTable.REMOTE_CREDENTIALS.key(), value));
         }
         return settings;
     }

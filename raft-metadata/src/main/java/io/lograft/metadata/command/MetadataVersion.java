@@ -1,6 +1,6 @@
 package io.lograft.metadata.command;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import java.util.Set;
 
 /**
@@ -68,8 +68,10 @@ public final class MetadataVersion {
     /** From this one on restores, redrives and the change-over of a mirror store each of their steps. */
     public static final int STORED_PROCEDURES = 6;
 
-    static final Set<String> OPERATIONS_KEYS =
-            Set.of(SettingTable.RACK.key(), SettingTable.LOGGING_LEVEL.key(), SettingTable.LOGGING_FORMAT.key());
+    static final Set<String> OPERATIONS_KEYS = Set.of(
+            OperationsSettingTable.RACK.key(),
+            OperationsSettingTable.LOGGING_LEVEL.key(),
+            OperationsSettingTable.LOGGING_FORMAT.key());
 
     /** The last one that this build knows. */
     public static final int LATEST = 6;

@@ -8,7 +8,8 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -100,7 +101,7 @@ public final class MirrorRules {
      * own changes are the same command.
      */
     public static Optional<CommandReply> checkKeepsPolicy(ClusterImage image, MetadataCommand.AlterTopic change) {
-        String key = SettingTable.CLEANUP_POLICY.topicKey();
+        String key = RetentionSettingTable.CLEANUP_POLICY.topicKey();
         return image.topic(change.name())
                 .filter(topic -> change.set().containsKey(key)
                         ? !change.set().get(key).equals(topic.configs().get(key))
@@ -193,7 +194,8 @@ public final class MirrorRules {
             return NOTHING_TO_DO;
         }
         Optional<TopicImage> topic = image.topic(link.topic())
-                .filter(found -> SettingTable.READ_ONLY.ofTopic(found.configs()).orElse(false))
+                .filter(found ->
+                        TopicSettingTable.READ_ONLY.ofTopic(found.configs()).orElse(false))
                 .filter(found -> !found.internal()
                         && image.mirrors().readOnlyLink(found.id()).isEmpty());
         if (topic.isEmpty()) {
@@ -201,7 +203,7 @@ public final class MirrorRules {
                     ErrorCode.UNSAFE_CHANGE,
                     "a mirror takes over a topic only if it has read.only=true and no other mirror");
         }
-        SortedSet<String> removed = new TreeSet<>(Set.of(SettingTable.READ_ONLY.topicKey()));
+        SortedSet<String> removed = new TreeSet<>(Set.of(TopicSettingTable.READ_ONLY.topicKey()));
         return withLink(
                 TopicSettingsChange.alter(
                         image, new MetadataCommand.AlterTopic(topic.get().name(), new TreeMap<>(), removed, false)),

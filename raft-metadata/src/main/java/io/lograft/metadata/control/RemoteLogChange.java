@@ -10,7 +10,8 @@ import io.lograft.metadata.command.MetadataRecord.RemoveDeletedTopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -75,14 +76,16 @@ final class RemoteLogChange {
     }
 
     private static boolean uploads(TopicImage topic) {
-        return SettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
-                && !SettingTable.REMOTE_COPY_DISABLED.ofTopic(topic.configs()).orElse(false);
+        return RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+                && !RemoteSettingTable.REMOTE_COPY_DISABLED
+                        .ofTopic(topic.configs())
+                        .orElse(false);
     }
 
     /** The marker for a topic that is being deleted. An upload may be under way although there is no pointer yet. */
     static Optional<DeletedTopicRecord> markerOf(ClusterImage image, TopicImage topic) {
         boolean mayHaveObjects =
-                SettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+                RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
                         || !image.remote().logs(topic.id()).isEmpty();
         return mayHaveObjects
                 ? Optional.of(new DeletedTopicRecord(
@@ -134,9 +137,9 @@ final class RemoteLogChange {
     }
 
     private static boolean compacts(TopicImage topic) {
-        return SettingTable.CLEANUP_POLICY
+        return RetentionSettingTable.CLEANUP_POLICY
                 .ofTopic(topic.configs())
                 .orElse(Set.of())
-                .contains(SettingTable.COMPACT);
+                .contains(RetentionSettingTable.COMPACT);
     }
 }

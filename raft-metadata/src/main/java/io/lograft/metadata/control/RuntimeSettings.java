@@ -6,6 +6,7 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
 
 /** Decides changes of the settings of running brokers and of groups, and says which values follow from them. */
 public final class RuntimeSettings {
-    private static final Set<String> RATES = Set.of(SettingTable.LEADER_RATE.key(), SettingTable.FOLLOWER_RATE.key());
+    private static final Set<String> RATES =
+            Set.of(ReplicationSettingTable.LEADER_RATE.key(), ReplicationSettingTable.FOLLOWER_RATE.key());
 
     private RuntimeSettings() {}
 

@@ -5,6 +5,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class TopicRules {
 
     /** The minimum of in-sync replicas among settings that were checked before; the other value if it is not there. */
     static int minimum(SortedMap<String, String> configs, int otherwise) {
-        return SettingTable.MIN_INSYNC_REPLICAS.ofTopic(configs).orElse(otherwise);
+        return TopicSettingTable.MIN_INSYNC_REPLICAS.ofTopic(configs).orElse(otherwise);
     }
 
     /**
@@ -94,13 +95,13 @@ public final class TopicRules {
      */
     static void dropMinimumBeforeKafkaParity(SortedMap<String, String> configs, int metadataVersion) {
         if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
-            configs.remove(SettingTable.MIN_INSYNC_REPLICAS.topicKey());
+            configs.remove(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey());
         }
     }
 
     /** Takes the flush mode, checked before, out of the settings; the other value if it is not there. */
     static FlushMode takeFlushMode(SortedMap<String, String> configs, FlushMode otherwise) {
-        String mode = configs.remove(SettingTable.FLUSH_MODE.topicKey());
+        String mode = configs.remove(TopicSettingTable.FLUSH_MODE.topicKey());
         return mode == null ? otherwise : FlushMode.valueOf(mode.toUpperCase(Locale.ROOT));
     }
 

@@ -7,7 +7,9 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ import java.util.TreeSet;
 
 /** Changes the settings of a topic that is there. */
 final class TopicSettingsChange {
-    private static final String CLEANUP_POLICY = SettingTable.CLEANUP_POLICY.topicKey();
+    private static final String CLEANUP_POLICY = RetentionSettingTable.CLEANUP_POLICY.topicKey();
 
     private TopicSettingsChange() {}
 
@@ -94,11 +96,11 @@ final class TopicSettingsChange {
         }
         Set<String> removed = new TreeSet<>(command.remove());
         // A minimum that is set and removed at once goes back to the broker's value, which only the sender knows.
-        String minimum = SettingTable.MIN_INSYNC_REPLICAS.topicKey();
+        String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
         if (metadataVersion >= MetadataVersion.KAFKA_PARITY && command.set().containsKey(minimum)) {
             removed.remove(minimum);
         }
-        for (String own : List.of(minimum, SettingTable.FLUSH_MODE.topicKey())) {
+        for (String own : List.of(minimum, TopicSettingTable.FLUSH_MODE.topicKey())) {
             if (removed.contains(own)) {
                 return invalid("topic setting " + own
                         + " cannot be removed, because every topic has its own value; set it instead");
@@ -109,9 +111,9 @@ final class TopicSettingsChange {
                 return invalid("topic setting " + key + " cannot be both set and removed");
             }
         }
-        String remote = SettingTable.REMOTE_STORAGE.topicKey();
+        String remote = RemoteSettingTable.REMOTE_STORAGE.topicKey();
         if (topic.internal()
-                && SettingTable.REMOTE_STORAGE.ofTopic(command.set()).orElse(false)) {
+                && RemoteSettingTable.REMOTE_STORAGE.ofTopic(command.set()).orElse(false)) {
             return invalid("topic setting " + remote + " does not apply to the internal topic '" + topic.name() + "'");
         }
         // Without its compaction the topic of consumer groups would forget committed offsets by their age.

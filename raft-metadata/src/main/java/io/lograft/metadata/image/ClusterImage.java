@@ -5,7 +5,8 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -154,13 +155,13 @@ public final class ClusterImage {
 
     /** The rack that a broker has named; empty for none. */
     public String rack(BrokerId broker) {
-        return settings(SettingsOwner.broker(broker)).getOrDefault(SettingTable.RACK.key(), "");
+        return settings(SettingsOwner.broker(broker)).getOrDefault(OperationsSettingTable.RACK.key(), "");
     }
 
     /** True for a node with {@code process.roles=controller}, which gets no replicas. */
     public boolean isControllerOnly(BrokerId broker) {
-        return SettingTable.CONTROLLER_ONLY.equals(
-                settings(SettingsOwner.broker(broker)).get(SettingTable.ROLES.key()));
+        return NetworkSettingTable.CONTROLLER_ONLY.equals(
+                settings(SettingsOwner.broker(broker)).get(NetworkSettingTable.ROLES.key()));
     }
 
     /** The registered brokers, live or not, whose role lets them hold replicas, in the order of their ids. */

@@ -2,7 +2,7 @@ package io.lograft.metadata.image;
 
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.TopicGrowth;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
@@ -53,8 +53,8 @@ public record TopicImage(
     /** A copy of the settings of the topic itself; the minimum and the flush mode always are. */
     public SortedMap<String, String> ownSettings() {
         SortedMap<String, String> own = new TreeMap<>(configs);
-        own.put(SettingTable.MIN_INSYNC_REPLICAS.topicKey(), Integer.toString(minInsyncReplicas));
-        own.put(SettingTable.FLUSH_MODE.topicKey(), flushMode.name().toLowerCase(Locale.ROOT));
+        own.put(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), Integer.toString(minInsyncReplicas));
+        own.put(TopicSettingTable.FLUSH_MODE.topicKey(), flushMode.name().toLowerCase(Locale.ROOT));
         return own;
     }
 

@@ -16,14 +16,14 @@ public final class MirroredSettings {
         Setting<?> setting = SettingTable.ofTopics().get(key);
         // Without its opt-in, the copy of a dead-letter topic would refuse its queue after a promotion.
         return setting != null
-                && (SECTIONS.contains(setting.section()) || key.equals(SettingTable.TAKES_DEAD_LETTERS.topicKey()))
-                && !key.equals(SettingTable.FLUSH_MODE.topicKey());
+                && (SECTIONS.contains(setting.section()) || key.equals(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey()))
+                && !key.equals(TopicSettingTable.FLUSH_MODE.topicKey());
     }
 
     /** True for a setting that each cluster chooses for itself, and that outlasts a change-over. */
     public static boolean isOfCluster(String key) {
         return SettingTable.ofTopics().containsKey(key)
                 && !isCopied(key)
-                && !key.equals(SettingTable.READ_ONLY.topicKey());
+                && !key.equals(TopicSettingTable.READ_ONLY.topicKey());
     }
 }

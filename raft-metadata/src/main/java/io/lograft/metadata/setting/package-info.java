@@ -5,6 +5,9 @@
  * has its keys, type, default, allowed values and description. The broker's configuration, the quorum's validation,
  * DescribeConfigs, {@code config/broker.properties} and {@code docs/reference/settings.md} all follow from the table.
  *
+ * <p>Each subject declares its settings in one file, such as {@link io.lograft.metadata.setting.MirrorSettingTable}. For a
+ * new subject, write such a file, and name it in {@code SettingSection} and {@code SettingTable.rowsOf}.
+ *
  * <p>A value has two forms. People write {@code 7d} or {@code Compact}. The metadata hold the <i>plain</i> form, {@code
  * 604800000} or {@code compact}. The broker that receives a request converts it, so that voters of different builds
  * judge the same text.

@@ -8,7 +8,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -42,10 +42,12 @@ final class RuntimeSettingsTest {
 
     @Test
     void eachOwnerHasItsOwnSettings() {
-        assertThat(set(BROKER_2, SettingTable.LEADER_RATE.key(), "1000000").isOk())
+        assertThat(set(BROKER_2, ReplicationSettingTable.LEADER_RATE.key(), "1000000")
+                        .isOk())
                 .isTrue();
         assertThat(set(GROUP, "consumer.session.timeout.ms", "6000").isOk()).isTrue();
-        assertThat(world.image().settings(BROKER_2)).isEqualTo(Map.of(SettingTable.LEADER_RATE.key(), "1000000"));
+        assertThat(world.image().settings(BROKER_2))
+                .isEqualTo(Map.of(ReplicationSettingTable.LEADER_RATE.key(), "1000000"));
         assertThat(world.image().settings(GROUP)).isEqualTo(Map.of("consumer.session.timeout.ms", "6000"));
 
         assertThat(set(BROKER_2, "log.retention.ms", "5").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
@@ -53,7 +55,7 @@ final class RuntimeSettingsTest {
         assertThat(set(GROUP, "consumer.session.timeout.ms", "soon").error()).isEqualTo(ErrorCode.INVALID_CONFIG);
         assertThat(set(SettingsOwner.ALL_BROKERS, "log.retention.ms", "long").error())
                 .isEqualTo(ErrorCode.INVALID_CONFIG);
-        assertThat(set(SettingsOwner.broker(new BrokerId(9)), SettingTable.LEADER_RATE.key(), "5")
+        assertThat(set(SettingsOwner.broker(new BrokerId(9)), ReplicationSettingTable.LEADER_RATE.key(), "5")
                         .error())
                 .isEqualTo(ErrorCode.UNKNOWN_BROKER);
     }
@@ -91,7 +93,7 @@ final class RuntimeSettingsTest {
     @Test
     void aBrokersSettingsGoWithIt() {
         world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
-        set(BROKER_2, SettingTable.LEADER_RATE.key(), "1000000");
+        set(BROKER_2, ReplicationSettingTable.LEADER_RATE.key(), "1000000");
         world.fence(2);
         assertThat(world.submit(new MetadataCommand.ForgetBroker(world.ref(2))).isOk())
                 .isTrue();

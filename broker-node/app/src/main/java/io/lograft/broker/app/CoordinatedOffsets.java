@@ -8,7 +8,7 @@ import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ public record CoordinatedOffsets(
         for (QueueStateShard.Start start : shard.entries()) {
             offsets.add(
                     SavedOffset.ofQueue(start.queue(), start.partition(), offsetOf(start, now), start.letterEpoch()));
-            SettingTable.SHARE_DEAD_LETTER_TOPIC
+            QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
                     .ofGroup(now.settings(SettingsOwner.group(start.queue())))
                     .flatMap(now::topic)
                     .ifPresent(letters -> outputs.put(start.queue(), Set.of(letters.id())));

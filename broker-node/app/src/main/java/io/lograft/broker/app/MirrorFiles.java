@@ -3,7 +3,7 @@ package io.lograft.broker.app;
 import io.lograft.broker.kafka.source.ClientFile;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.command.Mirror;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.MirrorSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SettingsText;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public record MirrorFiles(Optional<String> directory) {
         if (name.isEmpty()) {
             return Map.of();
         }
-        String setting = SettingTable.MIRROR_CONFIG_DIR.key();
+        String setting = MirrorSettingTable.MIRROR_CONFIG_DIR.key();
         if (directory.isEmpty() || !NAME.matcher(name).matches()) {
             throw refusal("the brokers read the source's client.properties themselves, so that no password is stored in"
                     + " the metadata. " + (directory.isEmpty() ? "Set " + setting + ", put" : "Put")

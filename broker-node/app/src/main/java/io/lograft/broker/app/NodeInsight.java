@@ -34,7 +34,7 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.SettingValue;
 import java.util.List;
 import java.util.Locale;
@@ -120,8 +120,8 @@ final class NodeInsight implements AutoCloseable {
             announcer.announce();
             Map<String, SettingValue> own = settings.ofBroker(now);
             LoggingSettings.OF_PROCESS.use(
-                    own.get(SettingTable.LOGGING_LEVEL.key()).text(),
-                    own.get(SettingTable.LOGGING_FORMAT.key()).text());
+                    own.get(OperationsSettingTable.LOGGING_LEVEL.key()).text(),
+                    own.get(OperationsSettingTable.LOGGING_FORMAT.key()).text());
         });
         metadata.scheduleEvery(LOOK_MS, () -> {
             journal.look(session.image(), session.controller(), clock.wallMs());

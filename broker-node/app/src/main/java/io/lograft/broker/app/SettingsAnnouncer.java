@@ -8,8 +8,11 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import java.util.HashSet;
 import java.util.List;
@@ -45,11 +48,11 @@ final class SettingsAnnouncer {
         this.self = config.brokerId();
         this.isControllerOnly = config.operations().isControllerOnly();
         this.session = session;
-        wanted.put(SettingTable.RACK.key(), config.operations().rack());
-        wanted.put(SettingTable.ROLES.key(), isControllerOnly ? SettingTable.CONTROLLER_ONLY : "");
-        wanted.put(SettingTable.DELETES_TOPICS.key(), config.operations().deletesTopics() ? "" : "false");
+        wanted.put(OperationsSettingTable.RACK.key(), config.operations().rack());
+        wanted.put(NetworkSettingTable.ROLES.key(), isControllerOnly ? NetworkSettingTable.CONTROLLER_ONLY : "");
+        wanted.put(TopicSettingTable.DELETES_TOPICS.key(), config.operations().deletesTopics() ? "" : "false");
         wanted.put(
-                SettingTable.LISTENER_NAMES.key(),
+                NetworkSettingTable.LISTENER_NAMES.key(),
                 String.join(",", config.network().kafka().names()));
         if (!isControllerOnly) {
             roleKnown.complete(null);

@@ -6,7 +6,8 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -132,9 +133,9 @@ public final class CoordinatorTopic {
                 settings.partitionCount(),
                 Math.max(1, Math.min(settings.replicationFactor(), brokerCount)),
                 new TreeMap<>(Map.of(
-                        SettingTable.CLEANUP_POLICY.topicKey(),
-                        SettingTable.COMPACT,
-                        SettingTable.SEGMENT_BYTES.topicKey(),
+                        RetentionSettingTable.CLEANUP_POLICY.topicKey(),
+                        RetentionSettingTable.COMPACT,
+                        StorageSettingTable.SEGMENT_BYTES.topicKey(),
                         Integer.toString(settings.segmentBytes()))),
                 settings.defaults(),
                 random.nextLong(),

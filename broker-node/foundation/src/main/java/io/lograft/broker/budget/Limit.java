@@ -1,11 +1,11 @@
 package io.lograft.broker.budget;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
 
 /** A reason for which a broker refuses or ends a connection or a call. */
 public enum Limit {
-    CONNECTIONS(SettingTable.CONNECTIONS_MAX.key()),
-    CONNECTIONS_OF_ADDRESS(SettingTable.CONNECTIONS_PER_IP.key()),
+    CONNECTIONS(NetworkSettingTable.CONNECTIONS_MAX.key()),
+    CONNECTIONS_OF_ADDRESS(NetworkSettingTable.CONNECTIONS_PER_IP.key()),
     NEW_CONNECTIONS("new-connections"),
     HTTP_CONNECTIONS("http-connections"),
     HTTP_RESPONSES("http-responses"),

@@ -5,7 +5,7 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
 import io.lograft.client.TopicDescription.Reassignment;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -75,8 +75,8 @@ final class PartitionFindings {
 
     private void addRefusal() {
         if (topic.isBelowMinimum(partition)) {
-            int minimum =
-                    Integer.parseInt(topic.configs().getOrDefault(SettingTable.MIN_INSYNC_REPLICAS.topicKey(), "1"));
+            int minimum = Integer.parseInt(
+                    topic.configs().getOrDefault(TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey(), "1"));
             findings.add(new Finding(
                     "refuses records with acks=all: " + partition.isr().size() + " of its replicas "
                             + (partition.isr().size() == 1 ? "is" : "are") + " in sync, and min.insync.replicas is "

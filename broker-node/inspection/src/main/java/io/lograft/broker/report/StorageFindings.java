@@ -2,7 +2,7 @@ package io.lograft.broker.report;
 
 import io.lograft.client.StorageStatus;
 import io.lograft.client.TopicDescription;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +48,7 @@ public final class StorageFindings {
 
     /** True if the topic uploads records, or has uploaded some. */
     public static boolean usesStore(TopicDescription topic) {
-        return SettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
+        return RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false)
                 || topic.partitions().stream()
                         .anyMatch(partition -> partition
                                 .log()

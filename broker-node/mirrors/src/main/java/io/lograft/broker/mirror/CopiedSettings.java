@@ -5,6 +5,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.MirroredSettings;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.SettingTable;
 import java.util.Optional;
 import java.util.Set;
@@ -21,13 +22,14 @@ import java.util.function.Predicate;
  */
 public record CopiedSettings(SortedMap<String, String> values, SortedMap<String, String> refused) {
     private static final Set<String> RETENTION =
-            Set.of(SettingTable.RETENTION_MS.topicKey(), SettingTable.RETENTION_BYTES.topicKey());
+            Set.of(RetentionSettingTable.RETENTION_MS.topicKey(), RetentionSettingTable.RETENTION_BYTES.topicKey());
 
     static CopiedSettings of(SourceCluster.Settings source) {
         CopiedSettings copied = new CopiedSettings(new TreeMap<>(), new TreeMap<>());
         source.values().forEach((key, value) -> {
             // If the clusters' defaults differ, this one must not delete what the source keeps.
-            boolean decidesDeletion = RETENTION.contains(key) || key.equals(SettingTable.CLEANUP_POLICY.topicKey());
+            boolean decidesDeletion =
+                    RETENTION.contains(key) || key.equals(RetentionSettingTable.CLEANUP_POLICY.topicKey());
             if (MirroredSettings.isCopied(key)
                     && (decidesDeletion || !source.defaults().contains(key))) {
                 (SettingTable.ofTopics().get(key).allows(value) ? copied.values : copied.refused).put(key, value);

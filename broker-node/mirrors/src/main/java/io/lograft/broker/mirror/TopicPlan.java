@@ -5,7 +5,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +93,8 @@ public sealed interface TopicPlan {
             return false;
         }
         long lead = total(own.get()) - total(offered);
-        boolean hasHandedOver = Boolean.parseBoolean(offer.settings().values().get(SettingTable.READ_ONLY.topicKey()));
+        boolean hasHandedOver =
+                Boolean.parseBoolean(offer.settings().values().get(TopicSettingTable.READ_ONLY.topicKey()));
         return own.get().isReadOnly() || lead > 0 || (lead == 0 && hasHandedOver);
     }
 

@@ -5,7 +5,7 @@ import static io.lograft.record.TransactionMarker.Outcome.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
@@ -264,7 +264,7 @@ class PartitionCopyTest {
     @Test
     void aBatchAboveTheLimitOfAnyTopicStopsTheCopyAtItsOffset() {
         source.add(batchOfBytes(2 << 20));
-        source.add(batchOfBytes(SettingTable.BATCH_BYTES_LIMIT));
+        source.add(batchOfBytes(RecordSettingTable.BATCH_BYTES_LIMIT));
         copy.settle();
 
         assertThat(copy.end()).isOne();

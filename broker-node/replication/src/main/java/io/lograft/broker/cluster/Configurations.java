@@ -17,7 +17,10 @@ import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
@@ -55,8 +58,8 @@ final class Configurations {
                 .filter(mirror -> !mirror.keepsRecords())
                 .isPresent()) {
             // The log start follows the source's, so the topic's retention begins when it becomes writable.
-            settings.put(SettingTable.RETENTION_MS.topicKey(), "-1");
-            settings.put(SettingTable.RETENTION_BYTES.topicKey(), "-1");
+            settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
+            settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }
         LogConfig log = logConfig(defaults.log(), settings);
         ProduceRules rules = defaults.produce()
@@ -79,7 +82,7 @@ final class Configurations {
         if (link.isPresent()) {
             return Optional.of(new WriteBan(link.get().refusalToWrite(topic.name()), true));
         }
-        return SettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false)
+        return TopicSettingTable.READ_ONLY.ofTopic(topic.configs()).orElse(false)
                 ? Optional.of(new WriteBan("topic " + topic.name() + " has read.only=true", false))
                 : Optional.empty();
     }
@@ -111,12 +114,15 @@ final class Configurations {
     /** A topic's own settings over the broker's; the quorum has checked their values. */
     static LogConfig logConfig(LogConfig broker, Map<String, String> topic) {
         return new LogConfig(
-                SettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),
-                SettingTable.ROLL_MS.ofTopic(topic).map(Duration::ofMillis).orElse(broker.segmentAge()),
-                SettingTable.INDEX_INTERVAL_BYTES.ofTopic(topic).orElse(broker.indexIntervalBytes()),
+                StorageSettingTable.SEGMENT_BYTES.ofTopic(topic).orElse(broker.segmentBytes()),
+                StorageSettingTable.ROLL_MS
+                        .ofTopic(topic)
+                        .map(Duration::ofMillis)
+                        .orElse(broker.segmentAge()),
+                StorageSettingTable.INDEX_INTERVAL_BYTES.ofTopic(topic).orElse(broker.indexIntervalBytes()),
                 broker.tail(),
                 broker.producerExpiry(),
-                SettingTable.TIMESTAMP_TYPE
+                RecordSettingTable.TIMESTAMP_TYPE
                         .ofTopic(topic)
                         .map(LogConfig.Timestamps::of)
                         .orElse(broker.timestamps()),
@@ -124,23 +130,25 @@ final class Configurations {
     }
 
     private static CleanupConfig cleanup(CleanupConfig broker, Map<String, String> topic) {
-        Optional<Set<String>> policy = SettingTable.CLEANUP_POLICY.ofTopic(topic);
+        Optional<Set<String>> policy = RetentionSettingTable.CLEANUP_POLICY.ofTopic(topic);
         RetentionConfig retention = new RetentionConfig(
-                SettingTable.RETENTION_MS
+                RetentionSettingTable.RETENTION_MS
                         .ofTopic(topic)
                         .orElse(broker.retention().ms()),
-                SettingTable.RETENTION_BYTES
+                RetentionSettingTable.RETENTION_BYTES
                         .ofTopic(topic)
                         .orElse(broker.retention().bytes()));
         CompactionConfig former = broker.compaction();
         CompactionConfig compaction = new CompactionConfig(
-                SettingTable.CLEANER_RATIO.ofTopic(topic).orElse(former.dirtyRatioMin()),
-                SettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
-                SettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
-                SettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()));
+                RetentionSettingTable.CLEANER_RATIO.ofTopic(topic).orElse(former.dirtyRatioMin()),
+                RetentionSettingTable.CLEANER_LAG_MIN.ofTopic(topic).orElse(former.lagMinMs()),
+                RetentionSettingTable.CLEANER_LAG_MAX.ofTopic(topic).orElse(former.lagMaxMs()),
+                RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic).orElse(former.tombstoneMs()));
         return new CleanupConfig(
-                policy.map(words -> words.contains(SettingTable.DELETE)).orElse(broker.deletes()),
-                policy.map(words -> words.contains(SettingTable.COMPACT)).orElse(broker.compacts()),
+                policy.map(words -> words.contains(RetentionSettingTable.DELETE))
+                        .orElse(broker.deletes()),
+                policy.map(words -> words.contains(RetentionSettingTable.COMPACT))
+                        .orElse(broker.compacts()),
                 retention,
                 compaction);
     }

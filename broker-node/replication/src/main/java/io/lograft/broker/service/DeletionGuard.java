@@ -4,7 +4,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.Optional;
@@ -44,7 +44,7 @@ public record DeletionGuard(
                 : now.brokers().keySet().stream()
                         .filter(broker -> "false"
                                 .equals(now.settings(SettingsOwner.broker(broker))
-                                        .get(SettingTable.DELETES_TOPICS.key())))
+                                        .get(TopicSettingTable.DELETES_TOPICS.key())))
                         .findFirst();
     }
 }

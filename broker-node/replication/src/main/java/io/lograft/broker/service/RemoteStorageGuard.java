@@ -3,7 +3,7 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MirrorChange;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 public record RemoteStorageGuard(
         CommandSubmitter controller, Supplier<CompletableFuture<List<BrokerId>>> brokersWithoutStore)
         implements CommandSubmitter {
-    private static final String KEY = SettingTable.REMOTE_STORAGE.topicKey();
+    private static final String KEY = RemoteSettingTable.REMOTE_STORAGE.topicKey();
 
     @Override
     public CompletableFuture<CommandReply> submit(MetadataCommand command) {
@@ -58,7 +58,7 @@ public record RemoteStorageGuard(
             return CompletableFuture.completedFuture(CommandReply.refused(
                     ErrorCode.INVALID_CONFIG,
                     "topic setting " + KEY + "=true needs tiered storage, but broker " + Amount.some(lacking)
-                            + (lacking.size() == 1 ? " has no " : " have no ") + SettingTable.REMOTE_URL.key()));
+                            + (lacking.size() == 1 ? " has no " : " have no ") + RemoteSettingTable.REMOTE_URL.key()));
         }
         List<CompletableFuture<CommandReply>> replies = all.changes().stream()
                 .map(change -> asksForUploads(change) ? refuse(change, lacking) : controller.submit(change))

@@ -3,8 +3,11 @@ package io.lograft.broker.service;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.setting.CompatibilitySettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -23,9 +26,11 @@ import java.util.TreeSet;
  */
 public record SettingChange(SortedMap<String, String> set, SortedSet<String> removed) {
     /** Kafka's bounds on unflushed records. The flush mode {@code commit} keeps any of them. */
-    private static final List<Setting<Long>> FLUSH_BOUNDS = List.of(SettingTable.FLUSH_MESSAGES, SettingTable.FLUSH_MS);
+    private static final List<Setting<Long>> FLUSH_BOUNDS =
+            List.of(CompatibilitySettingTable.FLUSH_MESSAGES, CompatibilitySettingTable.FLUSH_MS);
 
-    private static final List<Setting<?>> SAFEGUARDS = List.of(SettingTable.REMOTE_STORAGE, SettingTable.READ_ONLY);
+    private static final List<Setting<?>> SAFEGUARDS =
+            List.of(RemoteSettingTable.REMOTE_STORAGE, TopicSettingTable.READ_ONLY);
 
     /** Before metadata version 5 the settings for compatibility with Kafka are checked, and then left out. */
     static SettingChange ofTopic(Map<String, String> written, Collection<String> removed, int metadataVersion) {
@@ -33,7 +38,7 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
         for (Setting<Long> bound : FLUSH_BOUNDS) {
             String value = change.set.get(bound.topicKey());
             if (value != null && !value.equals(bound.defaultText().orElseThrow())) {
-                change.set.putIfAbsent(SettingTable.FLUSH_MODE.topicKey(), "commit");
+                change.set.putIfAbsent(TopicSettingTable.FLUSH_MODE.topicKey(), "commit");
             }
         }
         if (metadataVersion < MetadataVersion.KAFKA_PARITY) {
@@ -52,11 +57,11 @@ public record SettingChange(SortedMap<String, String> set, SortedSet<String> rem
     /** Every topic has a value of two settings, so one that is removed gets the broker's value. */
     SettingChange withDefaults(TopicDefaults defaults, int metadataVersion) {
         SettingChange change = new SettingChange(new TreeMap<>(set), new TreeSet<>(removed));
-        String flushMode = SettingTable.FLUSH_MODE.topicKey();
+        String flushMode = TopicSettingTable.FLUSH_MODE.topicKey();
         if (change.removed.remove(flushMode)) {
             change.set.putIfAbsent(flushMode, defaults.flushMode().name().toLowerCase(Locale.ROOT));
         }
-        String minimum = SettingTable.MIN_INSYNC_REPLICAS.topicKey();
+        String minimum = TopicSettingTable.MIN_INSYNC_REPLICAS.topicKey();
         if (removed.contains(minimum) && !set.containsKey(minimum)) {
             change.set.put(minimum, Integer.toString(defaults.minInsyncReplicas()));
             if (metadataVersion < MetadataVersion.KAFKA_PARITY) {

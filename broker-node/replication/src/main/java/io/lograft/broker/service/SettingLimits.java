@@ -2,6 +2,7 @@ package io.lograft.broker.service;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
@@ -30,17 +31,18 @@ public final class SettingLimits {
 
     /** For the settings of a group, as the session timeouts that this broker allows decide. */
     public static Optional<CommandReply> refusalOfSession(SettingSources broker, Map<String, String> written) {
-        Setting<Integer> session = SettingTable.CONSUMER_SESSION;
-        int least = startedWith(broker, SettingTable.GROUP_SESSION_MIN);
-        int most = startedWith(broker, SettingTable.GROUP_SESSION_MAX);
+        Setting<Integer> session = GroupSettingTable.CONSUMER_SESSION;
+        int least = startedWith(broker, GroupSettingTable.GROUP_SESSION_MIN);
+        int most = startedWith(broker, GroupSettingTable.GROUP_SESSION_MAX);
         return Optional.ofNullable(written.get(session.keys().group()))
                 .filter(value -> isUnderstood(session, value))
                 .map(session::read)
                 .filter(ms -> ms < least || ms > most)
                 .map(ms -> CommandReply.refused(
                         ErrorCode.INVALID_CONFIG,
-                        session.keys().group() + "=" + ms + " is not between " + SettingTable.GROUP_SESSION_MIN.key()
-                                + " (" + least + ") and " + SettingTable.GROUP_SESSION_MAX.key() + " (" + most + ")"));
+                        session.keys().group() + "=" + ms + " is not between "
+                                + GroupSettingTable.GROUP_SESSION_MIN.key() + " (" + least + ") and "
+                                + GroupSettingTable.GROUP_SESSION_MAX.key() + " (" + most + ")"));
     }
 
     private static int startedWith(SettingSources broker, Setting<Integer> setting) {

@@ -6,6 +6,7 @@ import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.SettingValue;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public record SettingSources(BrokerId self, Map<String, SettingValue> configured
     public List<Layered> topicLayers(ClusterImage image, TopicImage topic) {
         SortedMap<String, String> own = topic.ownSettings();
         // Tools copy a topic's own settings to other clusters, and delete those that they did not set.
-        for (Setting<?> ofEveryTopic : List.of(SettingTable.MIN_INSYNC_REPLICAS, SettingTable.FLUSH_MODE)) {
+        for (Setting<?> ofEveryTopic : List.of(TopicSettingTable.MIN_INSYNC_REPLICAS, TopicSettingTable.FLUSH_MODE)) {
             if (!topic.configs().containsKey(ofEveryTopic.topicKey())) {
                 own.remove(
                         ofEveryTopic.topicKey(),

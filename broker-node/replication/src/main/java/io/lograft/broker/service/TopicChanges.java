@@ -6,7 +6,7 @@ import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MirrorRules;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.CompatibilitySettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
@@ -35,7 +35,8 @@ public final class TopicChanges {
     private static final int REPLICA_LIST_CHARS_MAX = 400_000;
 
     private static final Set<String> REPLICA_LISTS = Set.of(
-            SettingTable.LEADER_THROTTLED_REPLICAS.topicKey(), SettingTable.FOLLOWER_THROTTLED_REPLICAS.topicKey());
+            CompatibilitySettingTable.LEADER_THROTTLED_REPLICAS.topicKey(),
+            CompatibilitySettingTable.FOLLOWER_THROTTLED_REPLICAS.topicKey());
 
     private static final int SETTINGS_MAX = 100;
 

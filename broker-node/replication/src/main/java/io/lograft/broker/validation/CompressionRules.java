@@ -1,7 +1,7 @@
 package io.lograft.broker.validation;
 
+import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.record.BatchRecoder;
 import io.lograft.record.Compression;
 import java.util.EnumMap;
@@ -23,11 +23,11 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
 
     private static final Map<Compression, Setting<Integer>> LEVELS = Map.of(
             Compression.GZIP,
-            SettingTable.GZIP_LEVEL,
+            RecordSettingTable.GZIP_LEVEL,
             Compression.LZ4,
-            SettingTable.LZ4_LEVEL,
+            RecordSettingTable.LZ4_LEVEL,
             Compression.ZSTD,
-            SettingTable.ZSTD_LEVEL);
+            RecordSettingTable.ZSTD_LEVEL);
 
     /** Batches keep the codecs of their producers. */
     public static final CompressionRules DEFAULTS = new CompressionRules(Optional.empty(), Map.of());
@@ -53,7 +53,7 @@ public record CompressionRules(Optional<Compression> type, Map<Compression, Inte
         merged.putAll(levels);
         LEVELS.forEach((codec, setting) -> setting.ofTopic(topic).ifPresent(level -> merged.put(codec, level)));
         return new CompressionRules(
-                SettingTable.COMPRESSION_TYPE
+                RecordSettingTable.COMPRESSION_TYPE
                         .ofTopic(topic)
                         .map(CompressionRules::typeOf)
                         .orElse(type),

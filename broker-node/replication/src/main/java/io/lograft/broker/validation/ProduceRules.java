@@ -1,6 +1,6 @@
 package io.lograft.broker.validation;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public record ProduceRules(
         boolean areKeysNeeded,
         Optional<WriteBan> ban) {
     /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
-    public static final int BATCH_BYTES_LIMIT = SettingTable.BATCH_BYTES_LIMIT;
+    public static final int BATCH_BYTES_LIMIT = RecordSettingTable.BATCH_BYTES_LIMIT;
 
     public ProduceRules {
         batchBytesMax = Math.min(batchBytesMax, BATCH_BYTES_LIMIT);
@@ -55,7 +55,7 @@ public record ProduceRules(
      */
     public ProduceRules with(Map<String, String> topic, boolean isAppendTime) {
         return new ProduceRules(
-                SettingTable.MESSAGE_BYTES_MAX.ofTopic(topic).orElse(batchBytesMax),
+                RecordSettingTable.MESSAGE_BYTES_MAX.ofTopic(topic).orElse(batchBytesMax),
                 compression.with(topic),
                 isAppendTime ? TimestampRules.ANY : timestamps.with(topic));
     }

@@ -1,6 +1,6 @@
 package io.lograft.broker.validation;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 import java.util.Map;
 
 /**
@@ -19,15 +19,15 @@ public record TimestampRules(long beforeMaxMs, long afterMaxMs) {
 
     /** Throws IllegalArgumentException for a negative time. */
     public TimestampRules {
-        SettingTable.TIMESTAMP_BEFORE_MAX.require(beforeMaxMs);
-        SettingTable.TIMESTAMP_AFTER_MAX.require(afterMaxMs);
+        RecordSettingTable.TIMESTAMP_BEFORE_MAX.require(beforeMaxMs);
+        RecordSettingTable.TIMESTAMP_AFTER_MAX.require(afterMaxMs);
     }
 
     /** These rules with a topic's own settings over them; the quorum has checked their values. */
     TimestampRules with(Map<String, String> topic) {
         return new TimestampRules(
-                SettingTable.TIMESTAMP_BEFORE_MAX.ofTopic(topic).orElse(beforeMaxMs),
-                SettingTable.TIMESTAMP_AFTER_MAX.ofTopic(topic).orElse(afterMaxMs));
+                RecordSettingTable.TIMESTAMP_BEFORE_MAX.ofTopic(topic).orElse(beforeMaxMs),
+                RecordSettingTable.TIMESTAMP_AFTER_MAX.ofTopic(topic).orElse(afterMaxMs));
     }
 
     /** The earliest timestamp allowed now. */

@@ -11,7 +11,7 @@ import io.lograft.broker.sim.world.TracedLog;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -272,8 +272,9 @@ public final class SimCluster {
 
     /** Returns false if there is no controller, or too few brokers live. */
     boolean createTopic(TopicId id, String name, int partitionCount, boolean isInternal) {
-        Map<String, String> settings =
-                isInternal ? Map.of(SettingTable.CLEANUP_POLICY.topicKey(), SettingTable.COMPACT) : Map.of();
+        Map<String, String> settings = isInternal
+                ? Map.of(RetentionSettingTable.CLEANUP_POLICY.topicKey(), RetentionSettingTable.COMPACT)
+                : Map.of();
         return createTopic(id, name, partitionCount, isInternal, settings);
     }
 

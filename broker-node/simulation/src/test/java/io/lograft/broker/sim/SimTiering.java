@@ -13,15 +13,15 @@ import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.BrokerRef;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import java.util.Map;
 import java.util.Optional;
 
 /** Remote storage in one run: its settings, the troubles of its store, and an operator who turns it off and on. */
 final class SimTiering {
-    private static final String ENABLE = SettingTable.REMOTE_STORAGE.topicKey();
-    private static final String COPY_DISABLE = SettingTable.REMOTE_COPY_DISABLED.topicKey();
-    private static final String DELETE_ON_DISABLE = SettingTable.REMOTE_DELETE_ON_DISABLE.topicKey();
+    private static final String ENABLE = RemoteSettingTable.REMOTE_STORAGE.topicKey();
+    private static final String COPY_DISABLE = RemoteSettingTable.REMOTE_COPY_DISABLED.topicKey();
+    private static final String DELETE_ON_DISABLE = RemoteSettingTable.REMOTE_DELETE_ON_DISABLE.topicKey();
     private static final Map<String, String> ON = Map.of(ENABLE, "true", COPY_DISABLE, "false");
     private static final long CACHE_BYTES = 4 << 20;
 
@@ -66,9 +66,9 @@ final class SimTiering {
         return Map.of(
                 ENABLE,
                 Boolean.toString(!cluster.changesSettings() || world.chance(0.5)),
-                SettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
+                RemoteSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey(),
                 Integer.toString(uploadIntervalMs),
-                SettingTable.LOCAL_RETENTION_BYTES.topicKey(),
+                RemoteSettingTable.LOCAL_RETENTION_BYTES.topicKey(),
                 Integer.toString(localBytes));
     }
 

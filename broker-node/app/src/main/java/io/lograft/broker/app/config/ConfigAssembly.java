@@ -17,7 +17,16 @@ import io.lograft.broker.validation.TimestampRules;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.ReplicationSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
+import io.lograft.metadata.setting.TransactionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.record.Compression;
@@ -65,18 +74,18 @@ final class ConfigAssembly {
     private OperationsConfig operations() throws ConfigException {
         Optional<Path> registryFiles = values.optional(ConfigKeys.SCHEMA_REGISTRY_SECURITY_DIR);
         return new OperationsConfig(
-                values.optional(SettingTable.RACK).orElse(""),
-                values.value(SettingTable.REPLICA_SELECTOR).equalsIgnoreCase("rack"),
-                values.value(SettingTable.LOGGING_LEVEL),
-                values.value(SettingTable.LOGGING_FORMAT),
-                values.value(SettingTable.HAS_CONSOLE),
-                values.optional(SettingTable.CONSOLE_HOSTS).stream()
+                values.optional(OperationsSettingTable.RACK).orElse(""),
+                values.value(ReplicationSettingTable.REPLICA_SELECTOR).equalsIgnoreCase("rack"),
+                values.value(OperationsSettingTable.LOGGING_LEVEL),
+                values.value(OperationsSettingTable.LOGGING_FORMAT),
+                values.value(OperationsSettingTable.HAS_CONSOLE),
+                values.optional(OperationsSettingTable.CONSOLE_HOSTS).stream()
                         .flatMap(hosts -> Stream.of(hosts.strip().split(" *, *")))
                         .toList(),
-                values.value(SettingTable.CONSOLE_TAKES_REMOTE_CHANGES),
-                Stream.of(values.value(SettingTable.ROLES).split(" *, *"))
-                        .allMatch(SettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
-                values.value(SettingTable.DELETES_TOPICS),
+                values.value(OperationsSettingTable.CONSOLE_TAKES_REMOTE_CHANGES),
+                Stream.of(values.value(NetworkSettingTable.ROLES).split(" *, *"))
+                        .allMatch(NetworkSettingTable.CONTROLLER_ONLY::equalsIgnoreCase),
+                values.value(TopicSettingTable.DELETES_TOPICS),
                 values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).map(urls -> new HttpRegistry(urls, registryFiles)));
     }
 
@@ -98,18 +107,19 @@ final class ConfigAssembly {
     private ConnectionConfig connections() throws ConfigException {
         Map<String, Integer> overrides =
                 values.optional(ConfigKeys.CONNECTIONS_PER_IP_OVERRIDES).orElse(Map.of());
-        int ofAddressMax = values.value(SettingTable.CONNECTIONS_PER_IP);
+        int ofAddressMax = values.value(NetworkSettingTable.CONNECTIONS_PER_IP);
         values.require(
                 ofAddressMax > 0 || !overrides.isEmpty(),
-                SettingTable.CONNECTIONS_PER_IP,
-                "more than 0, unless " + SettingTable.CONNECTIONS_PER_IP_OVERRIDES.key() + " lets some host connect");
+                NetworkSettingTable.CONNECTIONS_PER_IP,
+                "more than 0, unless " + NetworkSettingTable.CONNECTIONS_PER_IP_OVERRIDES.key()
+                        + " lets some host connect");
         return new ConnectionConfig(
-                values.optional(SettingTable.CONNECTIONS_MAX).orElse(ConnectionConfig.UNLIMITED),
+                values.optional(NetworkSettingTable.CONNECTIONS_MAX).orElse(ConnectionConfig.UNLIMITED),
                 ofAddressMax,
                 overrides,
-                values.value(SettingTable.CONNECTION_RATE_MAX),
-                values.value(SettingTable.CONNECTION_IDLE_MAX),
-                values.value(SettingTable.FAILED_SIGN_IN_DELAY));
+                values.value(NetworkSettingTable.CONNECTION_RATE_MAX),
+                values.value(NetworkSettingTable.CONNECTION_IDLE_MAX),
+                values.value(NetworkSettingTable.FAILED_SIGN_IN_DELAY));
     }
 
     private KafkaConfig kafka(List<HostPort> addresses) throws ConfigException {
@@ -124,17 +134,20 @@ final class ConfigAssembly {
             HostPort told = advertised.isPresent() ? advertised.get().get(i) : address;
             listeners.add(new KafkaConfig.Listener(address, new HostPort(reachableHost(told), told.port())));
         }
-        List<String> names = values.optional(SettingTable.LISTENER_NAMES)
+        List<String> names = values.optional(NetworkSettingTable.LISTENER_NAMES)
                 .map(text -> List.of(text.toUpperCase(Locale.ROOT).split(" *, *")))
                 .orElse(List.of());
         values.require(
                 names.isEmpty()
                         || (names.size() == addresses.size()
                                 && Set.copyOf(names).size() == names.size()),
-                SettingTable.LISTENER_NAMES,
+                NetworkSettingTable.LISTENER_NAMES,
                 "another name for each kafka:// listener, which are " + addresses.size());
         return new KafkaConfig(
-                listeners, names, values.isChosen(ConfigKeys.LISTENERS), values.value(SettingTable.CREATES_TOPICS));
+                listeners,
+                names,
+                values.isChosen(ConfigKeys.LISTENERS),
+                values.value(TopicSettingTable.CREATES_TOPICS));
     }
 
     private MetadataConfig metadata(BrokerId brokerId, NetworkConfig network) throws ConfigException {
@@ -154,10 +167,13 @@ final class ConfigAssembly {
                     "for this broker (" + brokerId.value() + ") the port of its raft:// listener, " + raftPort);
         }
         QuorumTimings usual = voters.size() == 1 ? QuorumTimings.single() : QuorumTimings.several();
-        int min = values.optional(SettingTable.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
-        int max = values.optional(SettingTable.ELECTION_TIMEOUT_MAX).orElse(Math.max(2 * min, usual.electionMaxMs()));
+        int min = values.optional(QuorumSettingTable.ELECTION_TIMEOUT_MIN).orElse(usual.electionMinMs());
+        int max = values.optional(QuorumSettingTable.ELECTION_TIMEOUT_MAX)
+                .orElse(Math.max(2 * min, usual.electionMaxMs()));
         values.require(
-                max > min, SettingTable.ELECTION_TIMEOUT_MAX, "above metadata.election.timeout.min.ms (" + min + ")");
+                max > min,
+                QuorumSettingTable.ELECTION_TIMEOUT_MAX,
+                "above metadata.election.timeout.min.ms (" + min + ")");
         QuorumTimings timings = new QuorumTimings(
                 min,
                 max,
@@ -175,108 +191,111 @@ final class ConfigAssembly {
     }
 
     private LeaderReturnSettings leaderReturn() throws ConfigException {
-        long intervalSeconds = Math.min(Integer.MAX_VALUE, values.value(SettingTable.LEADER_CHECK_SECONDS));
+        long intervalSeconds = Math.min(Integer.MAX_VALUE, values.value(ReplicationSettingTable.LEADER_CHECK_SECONDS));
         return new LeaderReturnSettings(
-                values.value(SettingTable.RETURNS_LEADERS),
+                values.value(ReplicationSettingTable.RETURNS_LEADERS),
                 intervalSeconds * 1_000,
-                values.value(SettingTable.LEADER_RETURN_DELAY).toMillis());
+                values.value(ReplicationSettingTable.LEADER_RETURN_DELAY).toMillis());
     }
 
     private TopicDefaults topics() throws ConfigException {
         return new TopicDefaults(
-                values.value(SettingTable.NUM_PARTITIONS),
-                values.value(SettingTable.REPLICATION_FACTOR),
-                values.value(SettingTable.MIN_INSYNC_REPLICAS),
-                FlushMode.valueOf(values.value(SettingTable.FLUSH_MODE).toUpperCase(Locale.ROOT)));
+                values.value(TopicSettingTable.NUM_PARTITIONS),
+                values.value(TopicSettingTable.REPLICATION_FACTOR),
+                values.value(TopicSettingTable.MIN_INSYNC_REPLICAS),
+                FlushMode.valueOf(values.value(TopicSettingTable.FLUSH_MODE).toUpperCase(Locale.ROOT)));
     }
 
     private StorageConfig storage() throws ConfigException {
-        int segmentBytesMax = values.value(SettingTable.SEGMENT_BYTES);
+        int segmentBytesMax = values.value(StorageSettingTable.SEGMENT_BYTES);
         // May be above the size of a segment: a batch that is so large has a segment to itself.
-        int messageBytesMax = values.value(SettingTable.MESSAGE_BYTES_MAX);
+        int messageBytesMax = values.value(RecordSettingTable.MESSAGE_BYTES_MAX);
         LogConfig log = new LogConfig(
                 segmentBytesMax,
-                Duration.ofMillis(values.millisOrHours(SettingTable.ROLL_MS, SettingTable.ROLL_HOURS)),
-                values.value(SettingTable.INDEX_INTERVAL_BYTES),
+                Duration.ofMillis(values.millisOrHours(StorageSettingTable.ROLL_MS, StorageSettingTable.ROLL_HOURS)),
+                values.value(StorageSettingTable.INDEX_INTERVAL_BYTES),
                 TailConfig.DEFAULTS,
-                values.value(SettingTable.PRODUCER_EXPIRY),
-                LogConfig.Timestamps.of(values.value(SettingTable.TIMESTAMP_TYPE)),
+                values.value(RecordSettingTable.PRODUCER_EXPIRY),
+                LogConfig.Timestamps.of(values.value(RecordSettingTable.TIMESTAMP_TYPE)),
                 cleanup());
         int cores = Runtime.getRuntime().availableProcessors();
         return new StorageConfig(
                 values.value(ConfigKeys.LOG_DIRS),
                 log,
                 produce(messageBytesMax),
-                values.optional(SettingTable.RECOVERY_THREADS).orElse(cores),
-                values.optional(SettingTable.OPEN_FILES_MAX),
+                values.optional(StorageSettingTable.RECOVERY_THREADS).orElse(cores),
+                values.optional(StorageSettingTable.OPEN_FILES_MAX),
                 new UpkeepConfig(
-                        values.value(SettingTable.RETENTION_CHECK_INTERVAL),
+                        values.value(RetentionSettingTable.RETENTION_CHECK_INTERVAL),
                         cleaner(),
-                        values.value(SettingTable.MOVE_BYTES_PER_SECOND)));
+                        values.value(StorageSettingTable.MOVE_BYTES_PER_SECOND)));
     }
 
     private ProduceRules produce(int messageBytesMax) throws ConfigException {
         return new ProduceRules(
                 messageBytesMax,
                 new CompressionRules(
-                        CompressionRules.typeOf(values.value(SettingTable.COMPRESSION_TYPE)),
+                        CompressionRules.typeOf(values.value(RecordSettingTable.COMPRESSION_TYPE)),
                         Map.of(
-                                Compression.GZIP, values.value(SettingTable.GZIP_LEVEL),
-                                Compression.LZ4, values.value(SettingTable.LZ4_LEVEL),
-                                Compression.ZSTD, values.value(SettingTable.ZSTD_LEVEL))),
+                                Compression.GZIP, values.value(RecordSettingTable.GZIP_LEVEL),
+                                Compression.LZ4, values.value(RecordSettingTable.LZ4_LEVEL),
+                                Compression.ZSTD, values.value(RecordSettingTable.ZSTD_LEVEL))),
                 new TimestampRules(
-                        values.value(SettingTable.TIMESTAMP_BEFORE_MAX),
-                        values.value(SettingTable.TIMESTAMP_AFTER_MAX)));
+                        values.value(RecordSettingTable.TIMESTAMP_BEFORE_MAX),
+                        values.value(RecordSettingTable.TIMESTAMP_AFTER_MAX)));
     }
 
     private CleanupConfig cleanup() throws ConfigException {
         RetentionConfig retention = new RetentionConfig(
-                values.millisOrHours(SettingTable.RETENTION_MS, SettingTable.RETENTION_HOURS),
-                values.value(SettingTable.RETENTION_BYTES));
+                values.millisOrHours(RetentionSettingTable.RETENTION_MS, RetentionSettingTable.RETENTION_HOURS),
+                values.value(RetentionSettingTable.RETENTION_BYTES));
         CompactionConfig compaction = new CompactionConfig(
-                values.value(SettingTable.CLEANER_RATIO),
-                values.value(SettingTable.CLEANER_LAG_MIN),
-                values.value(SettingTable.CLEANER_LAG_MAX),
-                values.value(SettingTable.CLEANER_TOMBSTONES));
-        Set<String> policies = values.value(SettingTable.CLEANUP_POLICY);
+                values.value(RetentionSettingTable.CLEANER_RATIO),
+                values.value(RetentionSettingTable.CLEANER_LAG_MIN),
+                values.value(RetentionSettingTable.CLEANER_LAG_MAX),
+                values.value(RetentionSettingTable.CLEANER_TOMBSTONES));
+        Set<String> policies = values.value(RetentionSettingTable.CLEANUP_POLICY);
         return new CleanupConfig(
-                policies.contains(SettingTable.DELETE), policies.contains(SettingTable.COMPACT), retention, compaction);
+                policies.contains(RetentionSettingTable.DELETE),
+                policies.contains(RetentionSettingTable.COMPACT),
+                retention,
+                compaction);
     }
 
     private CleanerConfig cleaner() throws ConfigException {
-        Optional<Long> bytesPerSecondMax = values.optional(SettingTable.CLEANER_BYTES_PER_SECOND);
+        Optional<Long> bytesPerSecondMax = values.optional(RetentionSettingTable.CLEANER_BYTES_PER_SECOND);
         return new CleanerConfig(
-                values.value(SettingTable.CLEANER_ENABLED),
-                values.value(SettingTable.CLEANER_MAP_BYTES),
-                values.value(SettingTable.CLEANER_BUFFER_BYTES),
+                values.value(RetentionSettingTable.CLEANER_ENABLED),
+                values.value(RetentionSettingTable.CLEANER_MAP_BYTES),
+                values.value(RetentionSettingTable.CLEANER_BUFFER_BYTES),
                 bytesPerSecondMax.isPresent() ? bytesPerSecondMax.get() : Double.MAX_VALUE,
-                values.value(SettingTable.CLEANER_BACKOFF));
+                values.value(RetentionSettingTable.CLEANER_BACKOFF));
     }
 
     private LivenessConfig liveness() throws ConfigException {
-        Duration heartbeat = values.value(SettingTable.HEARTBEAT_INTERVAL);
-        Duration session = values.value(SettingTable.SESSION_TIMEOUT);
-        if (values.optional(SettingTable.SESSION_TIMEOUT).isEmpty()
+        Duration heartbeat = values.value(ReplicationSettingTable.HEARTBEAT_INTERVAL);
+        Duration session = values.value(ReplicationSettingTable.SESSION_TIMEOUT);
+        if (values.optional(ReplicationSettingTable.SESSION_TIMEOUT).isEmpty()
                 && session.compareTo(heartbeat.multipliedBy(2)) < 0) {
             session = heartbeat.multipliedBy(9).dividedBy(2); // Kafka's defaults have this proportion.
         }
         values.require(
                 session.compareTo(heartbeat.multipliedBy(2)) >= 0,
-                SettingTable.SESSION_TIMEOUT,
+                ReplicationSettingTable.SESSION_TIMEOUT,
                 "at least twice broker.heartbeat.interval.ms (" + heartbeat.toMillis() + ")");
         return new LivenessConfig(
                 heartbeat,
                 session,
-                values.value(SettingTable.DISCONNECT_GRACE),
-                values.value(SettingTable.REPLICA_LAG_MAX));
+                values.value(ReplicationSettingTable.DISCONNECT_GRACE),
+                values.value(ReplicationSettingTable.REPLICA_LAG_MAX));
     }
 
     private GroupConfig groups() throws ConfigException {
-        int sessionMin = values.value(SettingTable.GROUP_SESSION_MIN);
-        int sessionMax = values.value(SettingTable.GROUP_SESSION_MAX);
+        int sessionMin = values.value(GroupSettingTable.GROUP_SESSION_MIN);
+        int sessionMax = values.value(GroupSettingTable.GROUP_SESSION_MAX);
         values.require(
                 sessionMax >= sessionMin,
-                SettingTable.GROUP_SESSION_MAX,
+                GroupSettingTable.GROUP_SESSION_MAX,
                 "at least group.min.session.timeout.ms (" + sessionMin + ")");
         GroupSettings standard = GroupSettings.DEFAULT;
         GroupSettings settings = new GroupSettings(
@@ -284,31 +303,32 @@ final class ConfigAssembly {
                 sessionMax,
                 Math.clamp(standard.sessionMsDefault(), sessionMin, sessionMax),
                 standard.rebalanceMsDefault(),
-                values.value(SettingTable.GROUP_INITIAL_DELAY),
-                values.value(SettingTable.GROUP_MEMBERS_MAX),
-                values.value(SettingTable.OFFSET_METADATA_BYTES_MAX),
-                Duration.ofMinutes(values.value(SettingTable.OFFSETS_RETENTION_MINUTES))
+                values.value(GroupSettingTable.GROUP_INITIAL_DELAY),
+                values.value(GroupSettingTable.GROUP_MEMBERS_MAX),
+                values.value(GroupSettingTable.OFFSET_METADATA_BYTES_MAX),
+                Duration.ofMinutes(values.value(GroupSettingTable.OFFSETS_RETENTION_MINUTES))
                         .toMillis(),
-                values.value(SettingTable.MESSAGE_BYTES_MAX),
-                values.value(SettingTable.CONSUMER_SESSION),
-                values.value(SettingTable.CONSUMER_HEARTBEAT),
+                values.value(RecordSettingTable.MESSAGE_BYTES_MAX),
+                values.value(GroupSettingTable.CONSUMER_SESSION),
+                values.value(GroupSettingTable.CONSUMER_HEARTBEAT),
                 MigrationPolicy.valueOf(
-                        values.value(SettingTable.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)));
+                        values.value(GroupSettingTable.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)));
         return new GroupConfig(
                 settings,
-                values.value(SettingTable.OFFSETS_PARTITIONS),
-                values.value(SettingTable.OFFSETS_REPLICATION),
-                values.value(SettingTable.OFFSETS_SEGMENT_BYTES));
+                values.value(GroupSettingTable.OFFSETS_PARTITIONS),
+                values.value(GroupSettingTable.OFFSETS_REPLICATION),
+                values.value(GroupSettingTable.OFFSETS_SEGMENT_BYTES));
     }
 
     private TransactionConfig transactions() throws ConfigException {
         return new TransactionConfig(
                 new TransactionSettings(
-                        values.value(SettingTable.TRANSACTION_TIMEOUT_MAX),
-                        values.value(SettingTable.TRANSACTIONAL_ID_EXPIRATION).toMillis()),
-                values.value(SettingTable.TRANSACTION_STATE_PARTITIONS),
-                values.value(SettingTable.TRANSACTION_STATE_REPLICATION),
-                values.value(SettingTable.TRANSACTION_STATE_SEGMENT_BYTES));
+                        values.value(TransactionSettingTable.TRANSACTION_TIMEOUT_MAX),
+                        values.value(TransactionSettingTable.TRANSACTIONAL_ID_EXPIRATION)
+                                .toMillis()),
+                values.value(TransactionSettingTable.TRANSACTION_STATE_PARTITIONS),
+                values.value(TransactionSettingTable.TRANSACTION_STATE_REPLICATION),
+                values.value(TransactionSettingTable.TRANSACTION_STATE_SEGMENT_BYTES));
     }
 
     /** A name under which others reach a listener: its own, or this machine's where it listens everywhere. */

@@ -2,8 +2,12 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.RegistryAddress;
 import io.lograft.metadata.ratis.VoterAddress;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.model.BrokerId;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -19,24 +23,27 @@ import java.util.stream.Stream;
 
 /** Reads the settings whose types only the broker knows, such as addresses and paths. */
 final class ConfigKeys {
-    static final Setting<BrokerId> BROKER_ID = SettingTable.BROKER_ID.readAs(BrokerId::new);
-    static final Setting<Listeners> LISTENERS = SettingTable.LISTENERS.readAs(text -> Listeners.parse(split(text)));
+    static final Setting<BrokerId> BROKER_ID = NetworkSettingTable.BROKER_ID.readAs(BrokerId::new);
+    static final Setting<Listeners> LISTENERS =
+            NetworkSettingTable.LISTENERS.readAs(text -> Listeners.parse(split(text)));
     static final Setting<List<HostPort>> ADVERTISED_LISTENERS =
-            SettingTable.ADVERTISED_LISTENERS.readAs(ConfigKeys::advertised);
-    static final Setting<HostPort> ADVERTISED_ADDRESS = SettingTable.ADVERTISED_ADDRESS.readAs(ConfigKeys::remote);
+            NetworkSettingTable.ADVERTISED_LISTENERS.readAs(ConfigKeys::advertised);
+    static final Setting<HostPort> ADVERTISED_ADDRESS =
+            NetworkSettingTable.ADVERTISED_ADDRESS.readAs(ConfigKeys::remote);
     static final Setting<Map<BrokerId, HostPort>> EXTERNAL_ADDRESSES =
-            SettingTable.EXTERNAL_ADDRESSES.readAs(ConfigKeys::addressesByBroker);
+            NetworkSettingTable.EXTERNAL_ADDRESSES.readAs(ConfigKeys::addressesByBroker);
     static final Setting<Map<String, Integer>> CONNECTIONS_PER_IP_OVERRIDES =
-            SettingTable.CONNECTIONS_PER_IP_OVERRIDES.readAs(ConfigKeys::countsByAddress);
-    static final Setting<List<Path>> LOG_DIRS = SettingTable.LOG_DIRS.readAs(ConfigKeys::paths);
-    static final Setting<List<VoterAddress>> METADATA_VOTERS = SettingTable.METADATA_VOTERS.readAs(ConfigKeys::voters);
+            NetworkSettingTable.CONNECTIONS_PER_IP_OVERRIDES.readAs(ConfigKeys::countsByAddress);
+    static final Setting<List<Path>> LOG_DIRS = StorageSettingTable.LOG_DIRS.readAs(ConfigKeys::paths);
+    static final Setting<List<VoterAddress>> METADATA_VOTERS =
+            QuorumSettingTable.METADATA_VOTERS.readAs(ConfigKeys::voters);
     static final Setting<List<VoterAddress>> BOOTSTRAP_SERVERS =
-            SettingTable.BOOTSTRAP_SERVERS.readAs(text -> KafkaAddresses.places(split(text)));
-    static final Setting<Path> METADATA_DIR = SettingTable.METADATA_DIR.readAs(ConfigKeys::path);
+            QuorumSettingTable.BOOTSTRAP_SERVERS.readAs(text -> KafkaAddresses.places(split(text)));
+    static final Setting<Path> METADATA_DIR = QuorumSettingTable.METADATA_DIR.readAs(ConfigKeys::path);
     static final Setting<List<RegistryAddress>> SCHEMA_REGISTRY_URL =
-            SettingTable.SCHEMA_REGISTRY_URL.readAs(ConfigKeys::registries);
+            OperationsSettingTable.SCHEMA_REGISTRY_URL.readAs(ConfigKeys::registries);
     static final Setting<Path> SCHEMA_REGISTRY_SECURITY_DIR =
-            SettingTable.SCHEMA_REGISTRY_SECURITY_DIR.readAs(ConfigKeys::path);
+            OperationsSettingTable.SCHEMA_REGISTRY_SECURITY_DIR.readAs(ConfigKeys::path);
 
     /** All settings that a broker's configuration may have, by key, in the order of the table. */
     static final Map<String, Setting<?>> ALL = all(

@@ -1,8 +1,11 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.group.Timeouts;
+import io.lograft.metadata.setting.GroupSettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.SettingUnit;
 import io.lograft.model.SettingValue;
 import java.nio.file.Files;
@@ -104,7 +107,7 @@ public final class ConfigLoader {
         });
         loader.notes.addAll(file.notes());
         // Kafka's own script does not read them, and neither may the process in the background.
-        String variables = SettingTable.READS_KAFKA_VARIABLES.key();
+        String variables = OperationsSettingTable.READS_KAFKA_VARIABLES.key();
         loader.put(variables, variables, "false", file.origin());
         loader.isPlaintextMeant = true;
         return loader.finish();
@@ -197,8 +200,8 @@ public final class ConfigLoader {
     /** Says where one time of a group overrules another. A group with a longer session gets the configured heartbeat. */
     private void keepGroupTimes(int consumerSessionMs, Map<String, String> changes) throws ConfigException {
         ConfigValues values = new ConfigValues(settings);
-        String key = SettingTable.CONSUMER_SESSION.key();
-        if (values.optional(SettingTable.CONSUMER_SESSION)
+        String key = GroupSettingTable.CONSUMER_SESSION.key();
+        if (values.optional(GroupSettingTable.CONSUMER_SESSION)
                 .filter(ms -> ms != consumerSessionMs)
                 .isPresent()) {
             SettingValue given = settings.get(key);
@@ -207,8 +210,8 @@ public final class ConfigLoader {
             settings.put(key, new SettingValue(Integer.toString(consumerSessionMs), given.origin()));
             changes.put(key, Integer.toString(consumerSessionMs));
         }
-        noteSlowHeartbeat(values, SettingTable.CONSUMER_HEARTBEAT, consumerSessionMs);
-        noteSlowHeartbeat(values, SettingTable.SHARE_HEARTBEAT, values.value(SettingTable.SHARE_SESSION));
+        noteSlowHeartbeat(values, GroupSettingTable.CONSUMER_HEARTBEAT, consumerSessionMs);
+        noteSlowHeartbeat(values, QueueSettingTable.SHARE_HEARTBEAT, values.value(QueueSettingTable.SHARE_SESSION));
     }
 
     private void noteSlowHeartbeat(ConfigValues values, Setting<Integer> heartbeat, int sessionMs)
@@ -258,8 +261,8 @@ public final class ConfigLoader {
         if (config.metadata().voters().size() % 2 == 0) {
             notes.add("an even number of voters survives no more failures than one voter fewer");
         }
-        if (changes.containsKey(SettingTable.GATHER_MAX.key())) {
-            notes.add(SettingTable.GATHER_MAX.key() + " has no effect");
+        if (changes.containsKey(NetworkSettingTable.GATHER_MAX.key())) {
+            notes.add(NetworkSettingTable.GATHER_MAX.key() + " has no effect");
         }
         keepGroupTimes(config.groups().settings().consumerSessionMs(), changes);
         Map<String, String> derived = DerivedDefaults.of(config);

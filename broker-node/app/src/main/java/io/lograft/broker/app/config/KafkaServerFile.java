@@ -1,7 +1,12 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.SettingValue;
 import java.nio.file.Path;
@@ -66,8 +71,8 @@ public record KafkaServerFile(
         }
         kafka.replaceAll((name, value) -> value.strip());
         kafka.entrySet()
-                .removeIf(setting ->
-                        setting.getValue().isEmpty() && !setting.getKey().equals(SettingTable.CLEANUP_POLICY.key()));
+                .removeIf(setting -> setting.getValue().isEmpty()
+                        && !setting.getKey().equals(RetentionSettingTable.CLEANUP_POLICY.key()));
         if (kafka.isEmpty()) {
             throw new ConfigException(
                     file + " has no settings; a Kafka broker's file has at least node.id and listeners");
@@ -97,7 +102,7 @@ public record KafkaServerFile(
         checkPromises(kafka, origin);
         if (kafka.containsKey("node.id")
                 && !kafka.get("node.id")
-                        .equals(kafka.getOrDefault(SettingTable.BROKER_ID.key(), kafka.get("node.id")))) {
+                        .equals(kafka.getOrDefault(NetworkSettingTable.BROKER_ID.key(), kafka.get("node.id")))) {
             throw new ConfigException(
                     "node.id and broker.id from " + origin + " are not the same; leave broker.id out");
         }
@@ -141,7 +146,7 @@ public record KafkaServerFile(
             }
             // Kafka keeps records for ever at any negative retention.
             boolean isUnlimited = name.startsWith("log.retention.") && plain.matches("-[0-9]+");
-            if (!plain.isEmpty() || name.equals(SettingTable.CLEANUP_POLICY.key())) {
+            if (!plain.isEmpty() || name.equals(RetentionSettingTable.CLEANUP_POLICY.key())) {
                 meant.put(name, isUnlimited ? "-1" : plain);
             }
         });
@@ -169,11 +174,11 @@ public record KafkaServerFile(
 
     private static KafkaAddresses.Past past(Map<String, String> settings, OwnMachine machine) {
         String logs = settings.getOrDefault(
-                        DIRECTORIES, SettingTable.LOG_DIRS.defaultText().orElseThrow())
+                        DIRECTORIES, StorageSettingTable.LOG_DIRS.defaultText().orElseThrow())
                 .split(",", -1)[0]
                 .strip();
         String metadata = settings.getOrDefault(
-                METADATA, SettingTable.METADATA_DIR.defaultText().orElseThrow());
+                METADATA, QuorumSettingTable.METADATA_DIR.defaultText().orElseThrow());
         String voters = metadata.equals(logs) ? metadata + "/metadata" : metadata;
         return new KafkaAddresses.Past(
                 machine.exists(logs + "/meta.properties"), machine.exists(voters + "/meta.properties"));
@@ -225,14 +230,14 @@ public record KafkaServerFile(
         }
 
         private boolean deletesSooner(String key, String value) {
-            if (!key.equals(SettingTable.RETENTION_MS.key())) {
-                return key.equals(SettingTable.RETENTION_BYTES.key());
+            if (!key.equals(RetentionSettingTable.RETENTION_MS.key())) {
+                return key.equals(RetentionSettingTable.RETENTION_BYTES.key());
             }
-            Setting<Integer> hours = SettingTable.RETENTION_HOURS;
-            String millis = SettingTable.RETENTION_MS.plainIfUnderstood(value);
+            Setting<Integer> hours = RetentionSettingTable.RETENTION_HOURS;
+            String millis = RetentionSettingTable.RETENTION_MS.plainIfUnderstood(value);
             String limit = hours.plainIfUnderstood(
                     settings.getOrDefault(hours.key(), hours.defaultText().orElseThrow()));
-            if (!SettingTable.RETENTION_MS.allows(millis) || !hours.allows(limit) || millis.equals("-1")) {
+            if (!RetentionSettingTable.RETENTION_MS.allows(millis) || !hours.allows(limit) || millis.equals("-1")) {
                 return false; // The loader reports a bad value.
             }
             return limit.equals("-1")
@@ -248,9 +253,9 @@ public record KafkaServerFile(
                 case "log.retention.minutes" -> Map.of(row.key(), value.startsWith("-") ? value : value + "min");
                 case "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms" ->
                     Map.of(
-                            SettingTable.TIMESTAMP_BEFORE_MAX.key(),
+                            RecordSettingTable.TIMESTAMP_BEFORE_MAX.key(),
                             value,
-                            SettingTable.TIMESTAMP_AFTER_MAX.key(),
+                            RecordSettingTable.TIMESTAMP_AFTER_MAX.key(),
                             value);
                 default -> Map.of(row.key(), value);
             };

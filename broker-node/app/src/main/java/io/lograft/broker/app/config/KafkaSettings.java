@@ -1,6 +1,12 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.ReplicationSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -64,7 +70,7 @@ final class KafkaSettings {
 
     /** The other names that the table of settings has for a broker key: Kafka's, and the topic's. */
     private static final List<Row> RENAMED = ConfigKeys.ALL.values().stream()
-            .filter(setting -> !setting.key().equals(SettingTable.BROKER_ID.key()))
+            .filter(setting -> !setting.key().equals(NetworkSettingTable.BROKER_ID.key()))
             .flatMap(setting -> Stream.of(setting.keys().kafka(), setting.topicKey())
                     .filter(name -> !name.isEmpty())
                     .map(name -> renamed(name, setting.key())))
@@ -73,25 +79,28 @@ final class KafkaSettings {
     /** The first row that covers a name counts. */
     private static final List<Row> ROWS = List.of(
             replaced(
-                    SettingTable.METADATA_VOTERS.key(),
+                    QuorumSettingTable.METADATA_VOTERS.key(),
                     VOTERS,
                     "zookeeper.connect",
                     "controller.quorum.voters",
                     "controller.quorum.bootstrap.servers"),
             replaced(
-                    SettingTable.BROKER_ID.key(),
+                    NetworkSettingTable.BROKER_ID.key(),
                     "broker.id=" + NUMBER + ", a different number for each broker",
-                    SettingTable.BROKER_ID.keys().kafka()),
-            replaced(SettingTable.LISTENERS.key(), LISTENERS, "host.name", "port"),
+                    NetworkSettingTable.BROKER_ID.keys().kafka()),
+            replaced(NetworkSettingTable.LISTENERS.key(), LISTENERS, "host.name", "port"),
             replaced(
-                    SettingTable.ADVERTISED_ADDRESS.key(),
+                    NetworkSettingTable.ADVERTISED_ADDRESS.key(),
                     "advertised.address=HOST:7400, where others reach the grpc:// listener",
                     "advertised.host.name",
                     "advertised.port"),
-            renamed("log.dir", SettingTable.LOG_DIRS.key()),
-            replaced(SettingTable.RETENTION_MS.key(), "log.retention.ms=" + NUMBER + "min", "log.retention.minutes"),
+            renamed("log.dir", StorageSettingTable.LOG_DIRS.key()),
             replaced(
-                    SettingTable.TIMESTAMP_BEFORE_MAX.key(),
+                    RetentionSettingTable.RETENTION_MS.key(),
+                    "log.retention.ms=" + NUMBER + "min",
+                    "log.retention.minutes"),
+            replaced(
+                    RecordSettingTable.TIMESTAMP_BEFORE_MAX.key(),
                     "message.timestamp.before.max.ms and message.timestamp.after.max.ms",
                     "log.message.timestamp.difference.max.ms",
                     "message.timestamp.difference.max.ms"),
@@ -108,7 +117,7 @@ final class KafkaSettings {
             missing(
                     "it is a topic's setting; log.remote.storage.enable=true gives it to new topics",
                     Set.of("false"),
-                    SettingTable.REMOTE_STORAGE.topicKey()),
+                    RemoteSettingTable.REMOTE_STORAGE.topicKey()),
             missing(NO_SECURITY, Set.of("plaintext"), "security.inter.broker.protocol"),
             missing(NO_SECURITY, Set.of("true"), "allow.everyone.if.no.acl.found"),
             missing(
@@ -224,11 +233,11 @@ final class KafkaSettings {
     /** The row for a setting with this value; empty where Kafka has no such setting. */
     static Optional<Row> find(String name, String value) {
         if (name.equals("log.cleaner.threads") && value.strip().equals("0")) {
-            String key = SettingTable.CLEANER_ENABLED.key();
+            String key = RetentionSettingTable.CLEANER_ENABLED.key();
             return Optional.of(replaced(key, key + "=false", name));
         }
         if (name.equals(SELECTOR_CLASS) && value.strip().equals(RACK_SELECTOR)) {
-            String key = SettingTable.REPLICA_SELECTOR.key();
+            String key = ReplicationSettingTable.REPLICA_SELECTOR.key();
             return Optional.of(replaced(key, key + "=rack", name));
         }
         String asked = value.replace(" ", "").toLowerCase(Locale.ROOT);

@@ -1,8 +1,13 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.OperationsSettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingSection;
 import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,8 +34,8 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
     static final String ORIGIN = "the KAFKA_ variables";
 
     private static final Pattern PREFIX = Pattern.compile("^KAFKA_(CFG_)?");
-    private static final String LISTENERS = SettingTable.LISTENERS.key();
-    private static final String ADVERTISED = SettingTable.ADVERTISED_LISTENERS.key();
+    private static final String LISTENERS = NetworkSettingTable.LISTENERS.key();
+    private static final String ADVERTISED = NetworkSettingTable.ADVERTISED_LISTENERS.key();
 
     /** Kubernetes and Docker links set such variables for a service whose name begins with "kafka". */
     private static final Pattern SERVICE_LINK =
@@ -54,7 +59,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
             Map<String, String> environment, Map<String, String> own, boolean hasFile, OwnMachine machine)
             throws ConfigException {
         Map<String, String> kafka = brokerSettings(environment);
-        String enabled = own.getOrDefault(SettingTable.READS_KAFKA_VARIABLES.key(), "");
+        String enabled = own.getOrDefault(OperationsSettingTable.READS_KAFKA_VARIABLES.key(), "");
         if (kafka.isEmpty() || enabled.equalsIgnoreCase("false")) {
             return new KafkaVariables(new TreeMap<>(), List.of(), false);
         }
@@ -66,7 +71,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
             String note = "ignored in " + ORIGIN + ", as this broker has "
                     + (hasFile ? "a file of its own" : "the data of a version that ignored them") + ": "
                     + String.join(", ", kafka.keySet()) + ". To use them, set "
-                    + SettingTable.READS_KAFKA_VARIABLES.key() + "=true";
+                    + OperationsSettingTable.READS_KAFKA_VARIABLES.key() + "=true";
             return new KafkaVariables(new TreeMap<>(), List.of(note), false);
         }
         boolean setsAddresses = KafkaAddresses.KEYS.stream().noneMatch(own::containsKey)
@@ -105,7 +110,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
             // Confluent's image listens on all interfaces at the advertised ports.
             kafka.putIfAbsent(LISTENERS, kafka.get(ADVERTISED).replaceAll("://[^,]*:", "://:"));
         }
-        for (Setting<?> context : List.of(SettingTable.BROKER_ID, SettingTable.METADATA_VOTERS)) {
+        for (Setting<?> context : List.of(NetworkSettingTable.BROKER_ID, QuorumSettingTable.METADATA_VOTERS)) {
             Optional.ofNullable(own.get(context.key())).ifPresent(value -> kafka.put(context.key(), value));
         }
         KafkaServerFile translated = KafkaServerFile.translate(kafka, ORIGIN, machine);
@@ -130,7 +135,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
                     .replace('_', '.');
             boolean isKnown = ConfigKeys.ALL.containsKey(name)
                     || KafkaSettings.find(name, value).isPresent();
-            boolean isSet = !value.isBlank() || name.equals(SettingTable.CLEANUP_POLICY.key());
+            boolean isSet = !value.isBlank() || name.equals(RetentionSettingTable.CLEANUP_POLICY.key());
             if (isKnown && isSet && (variable.startsWith("KAFKA_CFG_") || !kafka.containsKey(name))) {
                 kafka.put(name, value.strip());
             }
@@ -142,7 +147,8 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
     private static List<String> directories(
             Map<String, String> environment, Map<String, String> own, OwnMachine machine) {
         String written = own.getOrDefault(
-                SettingTable.LOG_DIRS.key(), SettingTable.LOG_DIRS.defaultText().orElseThrow());
+                StorageSettingTable.LOG_DIRS.key(),
+                StorageSettingTable.LOG_DIRS.defaultText().orElseThrow());
         try {
             return List.of(new WrittenValue(environment, machine::exists)
                     .paths(written)

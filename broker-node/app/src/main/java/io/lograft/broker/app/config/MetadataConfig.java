@@ -3,7 +3,7 @@ package io.lograft.broker.app.config;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.metadata.ratis.QuorumTimings;
 import io.lograft.metadata.ratis.VoterAddress;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QuorumSettingTable;
 import io.lograft.model.BrokerId;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +24,7 @@ public record MetadataConfig(
         QuorumTimings timings,
         LeaderReturnSettings leaderReturn) {
     /** The key of {@link #directory}, for messages about it. */
-    public static final String DIRECTORY_KEY = SettingTable.METADATA_DIR.key();
+    public static final String DIRECTORY_KEY = QuorumSettingTable.METADATA_DIR.key();
 
     /**
      * Stands among the voters for a broker of which only the address is known: a joining broker learns the real voters

@@ -1,6 +1,6 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.MirrorSettingTable;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,8 +13,8 @@ public record MirrorConfig(Optional<String> directory, Duration offsetsInterval,
 
     static MirrorConfig of(ConfigValues values) throws ConfigException {
         return new MirrorConfig(
-                values.optional(SettingTable.MIRROR_CONFIG_DIR),
-                Duration.ofMillis(values.value(SettingTable.MIRROR_OFFSETS_INTERVAL)),
-                Duration.ofMillis(values.value(SettingTable.MIRROR_TOPICS_INTERVAL)));
+                values.optional(MirrorSettingTable.MIRROR_CONFIG_DIR),
+                Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_OFFSETS_INTERVAL)),
+                Duration.ofMillis(values.value(MirrorSettingTable.MIRROR_TOPICS_INTERVAL)));
     }
 }

@@ -2,7 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.store.S3Access;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -28,12 +28,12 @@ public record RemoteConfig(
         Map<String, String> newTopicSettings) {
 
     static RemoteConfig read(ConfigValues values) throws ConfigException {
-        Optional<String> url = values.optional(SettingTable.REMOTE_URL);
+        Optional<String> url = values.optional(RemoteSettingTable.REMOTE_URL);
         S3Access s3 = new S3Access(
-                values.optional(SettingTable.REMOTE_ENDPOINT),
-                values.optional(SettingTable.REMOTE_REGION),
-                values.optional(SettingTable.REMOTE_CREDENTIALS),
-                values.optional(SettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")));
+                values.optional(RemoteSettingTable.REMOTE_ENDPOINT),
+                values.optional(RemoteSettingTable.REMOTE_REGION),
+                values.optional(RemoteSettingTable.REMOTE_CREDENTIALS),
+                values.optional(RemoteSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")));
         Optional<String> fault = url.flatMap(s3::faultWith);
         if (fault.isPresent()) {
             throw new ConfigException(fault.get());
@@ -41,22 +41,22 @@ public record RemoteConfig(
         return new RemoteConfig(
                 url,
                 s3,
-                values.optional(SettingTable.REMOTE_CACHE_BYTES),
-                values.optional(SettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
-                values.value(SettingTable.REMOTE_DELETE_DELAY),
-                values.value(SettingTable.REMOTE_BACKUP_INTERVAL),
+                values.optional(RemoteSettingTable.REMOTE_CACHE_BYTES),
+                values.optional(RemoteSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.value(RemoteSettingTable.REMOTE_DELETE_DELAY),
+                values.value(RemoteSettingTable.REMOTE_BACKUP_INTERVAL),
                 TierConfig.ofBroker(
-                        values.value(SettingTable.LOCAL_RETENTION_MS),
-                        values.value(SettingTable.LOCAL_RETENTION_BYTES)),
+                        values.value(RemoteSettingTable.LOCAL_RETENTION_MS),
+                        values.value(RemoteSettingTable.LOCAL_RETENTION_BYTES)),
                 newTopicSettings(values));
     }
 
     private static Map<String, String> newTopicSettings(ConfigValues values) throws ConfigException {
-        boolean tiers = values.value(SettingTable.TIERS_NEW_TOPICS);
+        boolean tiers = values.value(RemoteSettingTable.TIERS_NEW_TOPICS);
         values.require(
-                !tiers || values.optional(SettingTable.REMOTE_URL).isPresent(),
-                SettingTable.TIERS_NEW_TOPICS,
-                "false, unless " + SettingTable.REMOTE_URL.key() + " is set");
-        return tiers ? Map.of(SettingTable.REMOTE_STORAGE.topicKey(), "true") : Map.of();
+                !tiers || values.optional(RemoteSettingTable.REMOTE_URL).isPresent(),
+                RemoteSettingTable.TIERS_NEW_TOPICS,
+                "false, unless " + RemoteSettingTable.REMOTE_URL.key() + " is set");
+        return tiers ? Map.of(RemoteSettingTable.REMOTE_STORAGE.topicKey(), "true") : Map.of();
     }
 }

@@ -5,8 +5,8 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.SubjectNames;
 import io.lograft.broker.access.login.Tokens;
 import io.lograft.broker.kafka.security.PrincipalRules;
+import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
@@ -19,14 +19,15 @@ import java.util.stream.Stream;
 
 /** Reads the settings about security. */
 final class SecurityKeys {
-    static final Setting<Path> DIRECTORY = SettingTable.SECURITY_DIR.readAs(Path::of);
-    static final Setting<SecurityMode> MODE = SettingTable.SECURITY_MODE.readAs(SecurityKeys::mode);
-    static final Setting<Set<String>> SUPER_USERS = SettingTable.SUPER_USERS.readAs(SecurityKeys::users);
-    static final Setting<SubjectNames> PRINCIPAL_RULES = SettingTable.PRINCIPAL_RULES.readAs(PrincipalRules::new);
-    static final Setting<Path> AUDIT_FILE = SettingTable.AUDIT_FILE.readAs(Path::of);
-    static final Setting<URL> TOKEN_KEYS = SettingTable.TOKEN_KEYS.readAs(SecurityKeys::url);
+    static final Setting<Path> DIRECTORY = SecuritySettingTable.SECURITY_DIR.readAs(Path::of);
+    static final Setting<SecurityMode> MODE = SecuritySettingTable.SECURITY_MODE.readAs(SecurityKeys::mode);
+    static final Setting<Set<String>> SUPER_USERS = SecuritySettingTable.SUPER_USERS.readAs(SecurityKeys::users);
+    static final Setting<SubjectNames> PRINCIPAL_RULES =
+            SecuritySettingTable.PRINCIPAL_RULES.readAs(PrincipalRules::new);
+    static final Setting<Path> AUDIT_FILE = SecuritySettingTable.AUDIT_FILE.readAs(Path::of);
+    static final Setting<URL> TOKEN_KEYS = SecuritySettingTable.TOKEN_KEYS.readAs(SecurityKeys::url);
     static final Setting<Set<String>> TOKEN_AUDIENCES =
-            SettingTable.TOKEN_AUDIENCES.readAs(text -> Set.copyOf(List.of(text.split(" *, *"))));
+            SecuritySettingTable.TOKEN_AUDIENCES.readAs(text -> Set.copyOf(List.of(text.split(" *, *"))));
 
     private SecurityKeys() {}
 
@@ -55,7 +56,7 @@ final class SecurityKeys {
         if (keys.isEmpty()) {
             return Optional.empty();
         }
-        for (Setting<?> needed : List.of(SettingTable.TOKEN_ISSUER, TOKEN_AUDIENCES)) {
+        for (Setting<?> needed : List.of(SecuritySettingTable.TOKEN_ISSUER, TOKEN_AUDIENCES)) {
             settings.require(
                     settings.optional(needed).isPresent(),
                     needed,
@@ -63,9 +64,9 @@ final class SecurityKeys {
         }
         return Optional.of(new Tokens.Settings(
                 keys.get(),
-                settings.value(SettingTable.TOKEN_ISSUER),
+                settings.value(SecuritySettingTable.TOKEN_ISSUER),
                 settings.value(TOKEN_AUDIENCES),
-                settings.value(SettingTable.TOKEN_USER)));
+                settings.value(SecuritySettingTable.TOKEN_USER)));
     }
 
     private static SecurityMode mode(String text) {

@@ -2,7 +2,7 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.validation.ProduceRules;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +26,13 @@ public record StorageConfig(
         Optional<Integer> openFilesMax,
         UpkeepConfig upkeep) {
     /** The key of {@link #directories}, for messages about them. */
-    public static final String DIRECTORIES_KEY = SettingTable.LOG_DIRS.key();
+    public static final String DIRECTORIES_KEY = StorageSettingTable.LOG_DIRS.key();
 
     /** This file in a log directory marks a broker that was created by a version that reads Kafka's variables. */
     public static final String VARIABLES_MARK = ".kafka-variables";
 
     /** The key of {@link #openFilesMax}. */
-    public static final String OPEN_FILES_KEY = SettingTable.OPEN_FILES_MAX.key();
+    public static final String OPEN_FILES_KEY = StorageSettingTable.OPEN_FILES_MAX.key();
 
     public StorageConfig {
         directories = List.copyOf(directories);

@@ -21,7 +21,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.proto.v1.BrokerEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -193,7 +193,7 @@ public final class KafkaEndpoints implements AutoCloseable {
         }
         String names = session.image()
                 .settings(SettingsOwner.broker(broker.id()))
-                .getOrDefault(SettingTable.LISTENER_NAMES.key(), "");
+                .getOrDefault(NetworkSettingTable.LISTENER_NAMES.key(), "");
         return inOrderOf(
                 config.network().kafka().names(),
                 List.of(names.split(",")),

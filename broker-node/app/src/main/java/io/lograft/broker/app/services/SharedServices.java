@@ -29,7 +29,7 @@ import io.lograft.broker.service.read.PartitionReader;
 import io.lograft.broker.service.read.ReadJudge;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.service.TransactionCoordination;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.InternalTopic;
 
 /** The services for the clients of every protocol; made once for a broker. */
@@ -142,9 +142,9 @@ public record SharedServices(
                 session::image,
                 session::submit,
                 new CoordinatorTopic.Settings(
-                        settings.ofBroker(SettingTable.SHARE_STATE_PARTITIONS),
-                        settings.ofBroker(SettingTable.SHARE_STATE_REPLICATION),
-                        settings.ofBroker(SettingTable.SHARE_STATE_SEGMENT_BYTES),
+                        settings.ofBroker(QueueSettingTable.SHARE_STATE_PARTITIONS),
+                        settings.ofBroker(QueueSettingTable.SHARE_STATE_REPLICATION),
+                        settings.ofBroker(QueueSettingTable.SHARE_STATE_SEGMENT_BYTES),
                         parts.config().topics()));
         QueueLeaders queues = QueueLeaders.attach(
                 new QueueLeaders.Cluster(

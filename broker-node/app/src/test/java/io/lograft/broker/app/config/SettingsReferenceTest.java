@@ -69,7 +69,7 @@ final class SettingsReferenceTest {
             }
         }
         assertThat(places).hasSameSizeAs(literals);
-        places.values().removeIf(List.of("SettingTable.java")::equals);
+        places.values().removeIf(files -> files.size() == 1 && files.getFirst().endsWith("SettingTable.java"));
         assertThat(places).as("keys that are spelled outside the table").isEmpty();
     }
 

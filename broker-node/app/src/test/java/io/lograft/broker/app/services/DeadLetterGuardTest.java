@@ -15,7 +15,7 @@ import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,7 +128,7 @@ final class DeadLetterGuardTest {
         assertThat(settingsOf("failed"))
                 .containsAllEntriesOf(TAKES_LETTERS)
                 .containsEntry("retention.ms", "2592000000")
-                .containsEntry("max.message.bytes", Integer.toString(SettingTable.BATCH_BYTES_LIMIT))
+                .containsEntry("max.message.bytes", Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT))
                 .containsEntry("remote.storage.enable", "true")
                 .containsEntry("remote.upload.interval.ms", "10000");
         assertThat(topics.shortcomings(QUEUE, List.of("scans", "jobs"))).isEmpty();

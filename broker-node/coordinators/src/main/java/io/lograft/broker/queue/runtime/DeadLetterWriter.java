@@ -5,7 +5,8 @@ import io.lograft.broker.queue.DeadLetter;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
@@ -80,12 +81,14 @@ final class DeadLetterWriter {
         TopicImage topic = image.topic(topicName).orElse(null);
         if (topic == null) {
             rest("the topic '" + topicName + "' does not exist");
-        } else if (!SettingTable.TAKES_DEAD_LETTERS.ofTopic(topic.configs()).orElse(false)) {
-            rest("the topic '" + topicName + "' lacks the setting " + SettingTable.TAKES_DEAD_LETTERS.topicKey()
+        } else if (!QueueSettingTable.TAKES_DEAD_LETTERS
+                .ofTopic(topic.configs())
+                .orElse(false)) {
+            rest("the topic '" + topicName + "' lacks the setting " + QueueSettingTable.TAKES_DEAD_LETTERS.topicKey()
                     + "=true");
         } else {
             boolean copies =
-                    leadership.context.settings().of(image, leadership.queue, SettingTable.SHARE_DEAD_LETTER_COPY);
+                    leadership.context.settings().of(image, leadership.queue, QueueSettingTable.SHARE_DEAD_LETTER_COPY);
             DeadLetterBatch.Content content =
                     copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED;
             OptionalInt target = core.routeDeadLetters(
@@ -108,7 +111,7 @@ final class DeadLetterWriter {
                         leadership.queue, new PartitionId(attempt.topic().id(), attempt.partition()))
                 .setDeadLetters(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
-        CompletableFuture<AskAboutQueueResponse> answer = batch.length > SettingTable.BATCH_BYTES_LIMIT
+        CompletableFuture<AskAboutQueueResponse> answer = batch.length > RecordSettingTable.BATCH_BYTES_LIMIT
                 ? CompletableFuture.completedFuture(
                         QueueMessages.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
                 : leadership.context.peers().askLeader(request);
@@ -142,11 +145,11 @@ final class DeadLetterWriter {
     private static String tooLarge(Attempt attempt, int sizeBytes) {
         String letter =
                 "the letter of offset " + attempt.letters().getFirst().offset() + " has " + sizeBytes + " bytes";
-        return sizeBytes > SettingTable.BATCH_BYTES_LIMIT
+        return sizeBytes > RecordSettingTable.BATCH_BYTES_LIMIT
                 ? letter + ", which no topic takes. To go on without the record's content, set "
-                        + SettingTable.SHARE_DEAD_LETTER_COPY.key() + "=false on the queue for a moment"
+                        + QueueSettingTable.SHARE_DEAD_LETTER_COPY.key() + "=false on the queue for a moment"
                 : letter + ", which is too large for the topic '"
-                        + attempt.topic().name() + "'. Raise its " + SettingTable.MESSAGE_BYTES_MAX.topicKey();
+                        + attempt.topic().name() + "'. Raise its " + RecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
     }
 
     private void rest(String why) {

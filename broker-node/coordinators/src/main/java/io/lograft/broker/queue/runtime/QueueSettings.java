@@ -6,8 +6,8 @@ import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.Isolation;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,28 +32,29 @@ public final class QueueSettings {
     }
 
     QueuePolicy policy(ClusterImage image, String queue) {
-        boolean isCommitted = of(image, queue, SettingTable.SHARE_ISOLATION).equals("read_committed");
-        boolean hasDelays = of(image, queue, SettingTable.SHARE_DELAYS);
+        boolean isCommitted =
+                of(image, queue, QueueSettingTable.SHARE_ISOLATION).equals("read_committed");
+        boolean hasDelays = of(image, queue, QueueSettingTable.SHARE_DELAYS);
         return new QueuePolicy(
                 new ScanRules(
-                        of(image, queue, SettingTable.SHARE_ORDER).equals("key"),
+                        of(image, queue, QueueSettingTable.SHARE_ORDER).equals("key"),
                         hasDelays,
                         isCommitted ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
                         hasDelays && image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES),
                 new QueuePolicy.Retries(
-                        of(image, queue, SettingTable.SHARE_ATTEMPTS),
-                        of(image, queue, SettingTable.SHARE_BACKOFF),
-                        of(image, queue, SettingTable.SHARE_BACKOFF_MAX)),
-                of(image, queue, SettingTable.SHARE_LEASE),
-                of(image, queue, SettingTable.SHARE_RENEWAL),
-                of(image, queue, SettingTable.SHARE_LEASES_MAX),
-                of(image, queue, SettingTable.SHARE_OPEN_MAX),
-                of(image, queue, SettingTable.SHARE_DEAD_LETTER_TOPIC));
+                        of(image, queue, QueueSettingTable.SHARE_ATTEMPTS),
+                        of(image, queue, QueueSettingTable.SHARE_BACKOFF),
+                        of(image, queue, QueueSettingTable.SHARE_BACKOFF_MAX)),
+                of(image, queue, QueueSettingTable.SHARE_LEASE),
+                of(image, queue, QueueSettingTable.SHARE_RENEWAL),
+                of(image, queue, QueueSettingTable.SHARE_LEASES_MAX),
+                of(image, queue, QueueSettingTable.SHARE_OPEN_MAX),
+                of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC));
     }
 
     /** Where the queue starts in a topic. */
     OffsetQuestion.Position start(ClusterImage image, String queue, long wallMs) {
-        String reset = of(image, queue, SettingTable.SHARE_OFFSET_RESET);
+        String reset = of(image, queue, QueueSettingTable.SHARE_OFFSET_RESET);
         return switch (reset) {
             case "earliest" -> new OffsetQuestion.Position.Earliest();
             case "latest" -> new OffsetQuestion.Position.Latest();

@@ -7,7 +7,7 @@ import io.lograft.broker.access.Refusal;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * it. Safe for use by several threads.
  */
 public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues) {
-    private static final String TOPIC_KEY = SettingTable.SHARE_DEAD_LETTER_TOPIC.key();
-    private static final String COPY_KEY = SettingTable.SHARE_DEAD_LETTER_COPY.key();
+    private static final String TOPIC_KEY = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
+    private static final String COPY_KEY = QueueSettingTable.SHARE_DEAD_LETTER_COPY.key();
 
     /**
      * A change of a group's settings.
@@ -55,7 +55,7 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
         after.putAll(plain.set());
         String name = after.getOrDefault(TOPIC_KEY, "");
         boolean startsCopying =
-                !SettingTable.SHARE_DEAD_LETTER_COPY.ofGroup(before).orElse(true)
+                !QueueSettingTable.SHARE_DEAD_LETTER_COPY.ofGroup(before).orElse(true)
                         && !before.get(COPY_KEY).equals(after.get(COPY_KEY));
         if (name.isEmpty() || !(startsCopying || plain.set().containsKey(TOPIC_KEY))) {
             return submission.submit(change.isValidateOnly());

@@ -1,6 +1,8 @@
 package io.lograft.broker.queue.service;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -12,12 +14,12 @@ public final class DeadLetterRules {
     private static final long UPLOAD_INTERVAL_MS_MAX = 10_000;
 
     private static final String FOR_EVER = "-1";
-    private static final String RETENTION_MS = SettingTable.RETENTION_MS.topicKey();
-    private static final String RETENTION_BYTES = SettingTable.RETENTION_BYTES.topicKey();
-    private static final String CLEANUP = SettingTable.CLEANUP_POLICY.topicKey();
-    private static final String REMOTE = SettingTable.REMOTE_STORAGE.topicKey();
-    private static final String UPLOAD_INTERVAL = SettingTable.REMOTE_UPLOAD_INTERVAL.topicKey();
-    private static final String SIZE = SettingTable.MESSAGE_BYTES_MAX.topicKey();
+    private static final String RETENTION_MS = RetentionSettingTable.RETENTION_MS.topicKey();
+    private static final String RETENTION_BYTES = RetentionSettingTable.RETENTION_BYTES.topicKey();
+    private static final String CLEANUP = RetentionSettingTable.CLEANUP_POLICY.topicKey();
+    private static final String REMOTE = RemoteSettingTable.REMOTE_STORAGE.topicKey();
+    private static final String UPLOAD_INTERVAL = RemoteSettingTable.REMOTE_UPLOAD_INTERVAL.topicKey();
+    private static final String SIZE = RecordSettingTable.MESSAGE_BYTES_MAX.topicKey();
 
     private DeadLetterRules() {}
 
@@ -40,8 +42,8 @@ public final class DeadLetterRules {
      */
     static SortedMap<String, String> changes(Map<String, String> letters, List<Map<String, String>> sources) {
         SortedMap<String, String> changes = shortcomings(letters, sources);
-        if (number(letters, SIZE) < SettingTable.BATCH_BYTES_LIMIT) {
-            changes.put(SIZE, Integer.toString(SettingTable.BATCH_BYTES_LIMIT));
+        if (number(letters, SIZE) < RecordSettingTable.BATCH_BYTES_LIMIT) {
+            changes.put(SIZE, Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT));
         }
         // One partition takes the letters of many, so no limit by size is known to be enough.
         if (number(letters, RETENTION_BYTES) != Long.MAX_VALUE) {
@@ -59,7 +61,7 @@ public final class DeadLetterRules {
     /** The settings without which a letter may not fit, or be gone while its record would still be there. */
     static SortedMap<String, String> shortcomings(Map<String, String> letters, List<Map<String, String>> sources) {
         SortedMap<String, String> needed = new TreeMap<>();
-        if (letters.getOrDefault(CLEANUP, "").contains(SettingTable.COMPACT)) {
+        if (letters.getOrDefault(CLEANUP, "").contains(RetentionSettingTable.COMPACT)) {
             needed.put(CLEANUP, "delete");
         }
         for (String key : List.of(RETENTION_MS, RETENTION_BYTES)) {
@@ -72,7 +74,7 @@ public final class DeadLetterRules {
             }
         }
         if (sources.stream().anyMatch(source -> number(source, SIZE) > number(letters, SIZE))) {
-            needed.put(SIZE, Integer.toString(SettingTable.BATCH_BYTES_LIMIT));
+            needed.put(SIZE, Integer.toString(RecordSettingTable.BATCH_BYTES_LIMIT));
         }
         if (!isUploaded(letters) && sources.stream().anyMatch(DeadLetterRules::isUploaded)) {
             needed.put(REMOTE, "true");

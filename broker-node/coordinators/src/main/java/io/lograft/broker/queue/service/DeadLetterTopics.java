@@ -6,7 +6,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +22,7 @@ public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources sett
 
     /** The queue's dead-letter topic; empty text if it has none. */
     public String nameOf(String queue) {
-        return SettingTable.SHARE_DEAD_LETTER_TOPIC
+        return QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
                 .ofGroup(image.get().settings(SettingsOwner.group(queue)))
                 .orElse("");
     }
@@ -38,13 +38,13 @@ public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources sett
         if (topic == null) {
             Map<String, String> own = DeadLetterRules.changes(
                     SettingSources.values(settings.newTopicLayers(now, Map.of())), settingsOf(now, sources));
-            own.put(SettingTable.TAKES_DEAD_LETTERS.topicKey(), "true");
+            own.put(QueueSettingTable.TAKES_DEAD_LETTERS.topicKey(), "true");
             return topics.create(name, 1, 0, own, isValidateOnly)
                     .thenApply(reply -> reply.error() == ErrorCode.TOPIC_ALREADY_EXISTS ? CommandReply.OK : reply);
         }
         if (!takesLetters(topic)) {
             return refuse("topic '" + name + "' takes no dead letters: set "
-                    + SettingTable.TAKES_DEAD_LETTERS.topicKey() + "=true on it, or name another topic");
+                    + QueueSettingTable.TAKES_DEAD_LETTERS.topicKey() + "=true on it, or name another topic");
         }
         return isValidateOnly ? CompletableFuture.completedFuture(CommandReply.OK) : fit(queue, topic, sources);
     }
@@ -54,7 +54,7 @@ public record DeadLetterTopics(Supplier<ClusterImage> image, SettingSources sett
     }
 
     private static boolean takesLetters(TopicImage topic) {
-        return SettingTable.TAKES_DEAD_LETTERS.ofTopic(topic.configs()).orElse(false);
+        return QueueSettingTable.TAKES_DEAD_LETTERS.ofTopic(topic.configs()).orElse(false);
     }
 
     /** For a topic that the queue starts on. A failure does not stop the queue: it shows in {@link #shortcomings}. */

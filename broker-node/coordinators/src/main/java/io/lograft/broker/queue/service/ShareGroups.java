@@ -7,7 +7,7 @@ import io.lograft.broker.group.GroupRequest.ChangeShareGroup.Step;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.queue.WorkerKind;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -49,9 +49,9 @@ public record ShareGroups(GroupCoordination groups, QueueCoordination queues) {
     public CompletableFuture<GroupReply> heartbeat(
             String queue, MemberIdentity member, int epoch, Optional<List<String>> topics, WorkerKind kind) {
         GroupRequest.ShareLimits limits = new GroupRequest.ShareLimits(
-                queues.setting(queue, SettingTable.SHARE_SESSION),
-                queues.setting(queue, SettingTable.SHARE_HEARTBEAT),
-                queues.setting(queue, SettingTable.SHARE_MEMBERS_MAX));
+                queues.setting(queue, QueueSettingTable.SHARE_SESSION),
+                queues.setting(queue, QueueSettingTable.SHARE_HEARTBEAT),
+                queues.setting(queue, QueueSettingTable.SHARE_MEMBERS_MAX));
         return ask(
                 groups,
                 new GroupRequest.ShareHeartbeat(queue, member, epoch, topics, kind == WorkerKind.NATIVE, limits));

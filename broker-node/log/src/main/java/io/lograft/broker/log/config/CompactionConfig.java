@@ -1,6 +1,6 @@
 package io.lograft.broker.log.config;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import java.time.Duration;
 
 /**
@@ -18,9 +18,9 @@ public record CompactionConfig(double dirtyRatioMin, long lagMinMs, long lagMaxM
             new CompactionConfig(0.5, 0, Long.MAX_VALUE, Duration.ofDays(1).toMillis());
 
     public CompactionConfig {
-        SettingTable.CLEANER_RATIO.require(dirtyRatioMin);
-        SettingTable.CLEANER_LAG_MIN.require(lagMinMs);
-        SettingTable.CLEANER_LAG_MAX.require(lagMaxMs);
-        SettingTable.CLEANER_TOMBSTONES.require(tombstoneMs);
+        RetentionSettingTable.CLEANER_RATIO.require(dirtyRatioMin);
+        RetentionSettingTable.CLEANER_LAG_MIN.require(lagMinMs);
+        RetentionSettingTable.CLEANER_LAG_MAX.require(lagMaxMs);
+        RetentionSettingTable.CLEANER_TOMBSTONES.require(tombstoneMs);
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.broker.log.config;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.metadata.setting.StorageSettingTable;
 import java.time.Duration;
 
 /**
@@ -30,7 +31,7 @@ public record LogConfig(
 
         /** The clock that a value of {@code message.timestamp.type} names. */
         public static Timestamps of(String value) {
-            return value.equals(SettingTable.LOG_APPEND_TIME) ? LOG_APPEND_TIME : CREATE_TIME;
+            return value.equals(RecordSettingTable.LOG_APPEND_TIME) ? LOG_APPEND_TIME : CREATE_TIME;
         }
     }
 
@@ -45,10 +46,10 @@ public record LogConfig(
             CleanupConfig.DEFAULTS);
 
     public LogConfig {
-        SettingTable.SEGMENT_BYTES.require(segmentBytes);
-        SettingTable.ROLL_MS.require(segmentAge.toMillis());
-        SettingTable.INDEX_INTERVAL_BYTES.require(indexIntervalBytes);
-        SettingTable.PRODUCER_EXPIRY.require(producerExpiry.toMillis());
+        StorageSettingTable.SEGMENT_BYTES.require(segmentBytes);
+        StorageSettingTable.ROLL_MS.require(segmentAge.toMillis());
+        StorageSettingTable.INDEX_INTERVAL_BYTES.require(indexIntervalBytes);
+        RecordSettingTable.PRODUCER_EXPIRY.require(producerExpiry.toMillis());
     }
 
     /**

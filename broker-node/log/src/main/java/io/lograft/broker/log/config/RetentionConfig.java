@@ -1,6 +1,6 @@
 package io.lograft.broker.log.config;
 
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import java.time.Duration;
 
 /**
@@ -15,7 +15,7 @@ public record RetentionConfig(long ms, long bytes) {
             new RetentionConfig(Duration.ofDays(7).toMillis(), -1);
 
     public RetentionConfig {
-        SettingTable.RETENTION_MS.require(ms);
-        SettingTable.RETENTION_BYTES.require(bytes);
+        RetentionSettingTable.RETENTION_MS.require(ms);
+        RetentionSettingTable.RETENTION_BYTES.require(bytes);
     }
 }

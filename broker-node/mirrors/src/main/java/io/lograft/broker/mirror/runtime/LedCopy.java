@@ -12,7 +12,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CopyStatus;
@@ -107,7 +107,7 @@ final class LedCopy {
     private long tombstoneMs() {
         return context.image()
                 .topic(key.id().topic())
-                .flatMap(topic -> SettingTable.CLEANER_TOMBSTONES.ofTopic(topic.configs()))
+                .flatMap(topic -> RetentionSettingTable.CLEANER_TOMBSTONES.ofTopic(topic.configs()))
                 .orElse(TimeUnit.DAYS.toMillis(1));
     }
 

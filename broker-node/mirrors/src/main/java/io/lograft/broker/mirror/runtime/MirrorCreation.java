@@ -12,7 +12,7 @@ import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.MirrorRules;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.CreateMirrorRequest;
@@ -170,7 +170,7 @@ final class MirrorCreation {
     private void checkReadOnly(String topic) {
         if (!context.image()
                 .topic(topic)
-                .flatMap(found -> SettingTable.READ_ONLY.ofTopic(found.configs()))
+                .flatMap(found -> TopicSettingTable.READ_ONLY.ofTopic(found.configs()))
                 .orElse(false)) {
             throw new MirrorException(
                     ErrorCode.UNSAFE_CHANGE, "topic " + topic + " needs read.only=true before a mirror takes it over");

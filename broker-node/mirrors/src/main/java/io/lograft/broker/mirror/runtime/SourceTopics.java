@@ -8,7 +8,7 @@ import io.lograft.broker.mirror.SourceView;
 import io.lograft.broker.service.LinkSettings;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
 
 /** Reads where some topics of a source end, and reads or changes whether they are read-only. For the source's thread. */
 record SourceTopics(Mirror mirror, SourceCluster source, Collection<String> topics) {
-    private static final String READ_ONLY = SettingTable.READ_ONLY.topicKey();
+    private static final String READ_ONLY = TopicSettingTable.READ_ONLY.topicKey();
 
     CompletableFuture<ChangeOverEvent.EndsRead> ends() {
         // In this order, a transaction that begins in between shows as open.

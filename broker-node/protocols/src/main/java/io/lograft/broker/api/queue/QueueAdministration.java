@@ -11,7 +11,7 @@ import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.AlterQueueResponse;
@@ -70,7 +70,7 @@ record QueueAdministration(
      * no topics, and keeps the saved choice.
      */
     private void refuseInherited(String queue, CreateQueueRequest request) {
-        String key = SettingTable.SHARE_DEAD_LETTER_TOPIC.key();
+        String key = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
         String inherited = ownSettings(queue).getOrDefault(key, "");
         if (request.getTopicsCount() > 0
                 && !inherited.isEmpty()

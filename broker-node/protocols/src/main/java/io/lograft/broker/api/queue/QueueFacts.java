@@ -4,8 +4,9 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.wire.GrpcErrors;
 import java.util.List;
@@ -26,8 +27,8 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
         Map<String, String> settings = topic.map(
                         found -> SettingSources.values(sources.topicLayers(state.image(), found)))
                 .orElse(Map.of());
-        String retention = settings.get(SettingTable.RETENTION_MS.topicKey());
-        String cleanup = settings.getOrDefault(SettingTable.CLEANUP_POLICY.topicKey(), "");
+        String retention = settings.get(RetentionSettingTable.RETENTION_MS.topicKey());
+        String cleanup = settings.getOrDefault(RetentionSettingTable.CLEANUP_POLICY.topicKey(), "");
         return retention != null && cleanup.contains("delete") ? Long.parseLong(retention) : FOR_EVER;
     }
 
@@ -35,7 +36,8 @@ public record QueueFacts(ClusterState state, SettingSources sources) {
     void checkPauses(Map<String, String> settings, List<String> topics) {
         for (String topic : topics) {
             long retentionMs = retentionMs(state.image().topic(topic));
-            for (Setting<Integer> setting : List.of(SettingTable.SHARE_BACKOFF, SettingTable.SHARE_BACKOFF_MAX)) {
+            for (Setting<Integer> setting :
+                    List.of(QueueSettingTable.SHARE_BACKOFF, QueueSettingTable.SHARE_BACKOFF_MAX)) {
                 String key = setting.key();
                 String pause = setting.plainIfUnderstood(settings.getOrDefault(key, ""));
                 if (retentionMs != FOR_EVER && pause.matches("[0-9]{1,18}") && Long.parseLong(pause) > retentionMs) {

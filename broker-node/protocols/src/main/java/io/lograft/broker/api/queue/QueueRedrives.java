@@ -15,7 +15,7 @@ import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.DescribeQueueResponse;
@@ -39,7 +39,7 @@ public record QueueRedrives(QueueLeaders queues, LeadershipBarrier barrier, Redr
     CompletableFuture<RedriveQueueResponse> redrive(
             Optional<Caller> caller, RedriveQueueRequest request, DescribeQueueResponse described, ClusterImage image) {
         String queue = request.getQueue();
-        String name = described.getSettingsOrDefault(SettingTable.SHARE_DEAD_LETTER_TOPIC.key(), "");
+        String name = described.getSettingsOrDefault(QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key(), "");
         if (!isServedIn(image)) {
             throw GrpcErrors.exception(
                     ErrorCode.INVALID_REQUEST,

@@ -14,7 +14,7 @@ import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.metadata.control.RuntimeSettings;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.EnumSet;
@@ -127,13 +127,13 @@ public final class ConsumerHeartbeatHandler implements RequestHandler {
     /** The group's own session timeout, or else the broker's. */
     private int sessionMs(String groupId) {
         GroupSettings settings = groups.settings();
-        return RuntimeSettings.ofGroup(cluster.image(), groupId, SettingTable.CONSUMER_SESSION)
+        return RuntimeSettings.ofGroup(cluster.image(), groupId, GroupSettingTable.CONSUMER_SESSION)
                 .map(ownMs -> Math.clamp(ownMs, settings.sessionMsMin(), settings.sessionMsMax()))
                 .orElse(settings.consumerSessionMs());
     }
 
     private int heartbeatIntervalMs(String groupId) {
-        int wantedMs = RuntimeSettings.ofGroup(cluster.image(), groupId, SettingTable.CONSUMER_HEARTBEAT)
+        int wantedMs = RuntimeSettings.ofGroup(cluster.image(), groupId, GroupSettingTable.CONSUMER_HEARTBEAT)
                 .orElse(groups.settings().consumerHeartbeatMs());
         return Math.min(wantedMs, sessionMs(groupId) / Timeouts.HEARTBEATS_PER_SESSION);
     }

@@ -12,7 +12,7 @@ import io.lograft.broker.queue.LeasedSpan;
 import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.service.QueueCoordination;
 import io.lograft.metadata.command.BrokerAddress;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -160,7 +160,7 @@ public final class ShareRecordHandlers {
     private int leaseMs(ShareAsk ask) {
         return ask.mistake().isPresent()
                 ? 0
-                : environment.queues().setting(ask.key().group(), SettingTable.SHARE_LEASE);
+                : environment.queues().setting(ask.key().group(), QueueSettingTable.SHARE_LEASE);
     }
 
     private Leader leader(Call call, PartitionId id, ErrorCode error) {

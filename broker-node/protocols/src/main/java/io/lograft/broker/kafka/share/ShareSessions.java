@@ -4,7 +4,7 @@ import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.queue.WorkerKind;
 import io.lograft.broker.queue.service.QueueCoordination;
 import io.lograft.broker.queue.service.QueueWorker;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -73,7 +73,7 @@ final class ShareSessions {
         }
 
         long connection = call.connection().number();
-        int sessionsMax = queues.setting(key.group(), SettingTable.SHARE_SESSIONS_MAX);
+        int sessionsMax = queues.setting(key.group(), QueueSettingTable.SHARE_SESSIONS_MAX);
         if (sessions.size() >= sessionsMax) {
             return new Rejected(
                     Errors.SHARE_SESSION_LIMIT_REACHED,

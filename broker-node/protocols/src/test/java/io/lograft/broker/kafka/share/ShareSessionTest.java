@@ -10,7 +10,7 @@ import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Demand;
 import io.lograft.broker.queue.LeasedSpan;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -180,7 +180,7 @@ final class ShareSessionTest {
 
     @Test
     void aBrokerWithoutRoomForASessionHasItAfterAConnectionEnds() {
-        queues.settings.put(SettingTable.SHARE_SESSIONS_MAX, "1");
+        queues.settings.put(QueueSettingTable.SHARE_SESSIONS_MAX, "1");
         EmbeddedChannel other = broker.connect();
         ask(client, fetch(0));
 

@@ -5,7 +5,7 @@ import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.broker.remote.format.SavedStage.Checkpoint;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -113,8 +113,9 @@ record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends) {
 
     private boolean isUploaded(TopicId id) {
         return image.topic(id)
-                .filter(topic ->
-                        SettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false))
+                .filter(topic -> RemoteSettingTable.REMOTE_STORAGE
+                        .ofTopic(topic.configs())
+                        .orElse(false))
                 .isPresent();
     }
 }

@@ -13,7 +13,7 @@ import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -235,7 +235,10 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
         SortedMap<String, String> settings = shape.topic().configs();
         boolean isBackup = known.hasManifest()
                 ? known.extent().isBackup()
-                : SettingTable.CLEANUP_POLICY.ofTopic(settings).orElse(Set.of()).contains(SettingTable.COMPACT);
+                : RetentionSettingTable.CLEANUP_POLICY
+                        .ofTopic(settings)
+                        .orElse(Set.of())
+                        .contains(RetentionSettingTable.COMPACT);
         long start = known.extent().startOffset();
         int partitionCount = Math.max(shape.partitionCount(), id.partition() + 1);
         return new Manifest(

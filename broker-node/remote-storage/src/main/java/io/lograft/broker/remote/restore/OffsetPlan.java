@@ -7,7 +7,8 @@ import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.SettingTable;
+import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -112,7 +113,7 @@ final class OffsetPlan {
     private List<SavedOffset> ofQueue(String queue, List<SavedOffset> offsets, SavedStage stage) {
         GroupAtRisk.Builder who = GroupAtRisk.newBuilder().setName(queue).setIsQueue(true);
         SortedSet<TopicId> letters = new TreeSet<>();
-        SettingTable.SHARE_DEAD_LETTER_TOPIC
+        QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
                 .ofGroup(saved.settings(SettingsOwner.group(queue)))
                 .flatMap(saved::topic)
                 .ifPresent(topic -> letters.add(topic.id()));
@@ -153,7 +154,9 @@ final class OffsetPlan {
 
     private boolean isUploaded(TopicId id) {
         return topics.containsKey(id)
-                && SettingTable.REMOTE_STORAGE.ofTopic(topics.get(id).configs()).orElse(false);
+                && RemoteSettingTable.REMOTE_STORAGE
+                        .ofTopic(topics.get(id).configs())
+                        .orElse(false);
     }
 
     /** True for a topic that comes back without its records. */

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.store;
 
+import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.metadata.setting.Setting;
-import io.lograft.metadata.setting.SettingTable;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -26,12 +26,12 @@ public record S3Access(
 
     /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
     public Optional<String> faultWith(String url) {
-        return fault(SettingTable.REMOTE_URL, Optional.of(url))
-                .or(() -> fault(SettingTable.REMOTE_ENDPOINT, endpoint))
+        return fault(RemoteSettingTable.REMOTE_URL, Optional.of(url))
+                .or(() -> fault(RemoteSettingTable.REMOTE_ENDPOINT, endpoint))
                 .or(() ->
                         endpoint.filter(S3Access::hasNoHost).map(wrong -> "remote.storage.endpoint has no valid host"))
-                .or(() -> fault(SettingTable.REMOTE_REGION, region))
-                .or(() -> fault(SettingTable.REMOTE_CREDENTIALS, credentials))
+                .or(() -> fault(RemoteSettingTable.REMOTE_REGION, region))
+                .or(() -> fault(RemoteSettingTable.REMOTE_CREDENTIALS, credentials))
                 .or(() -> url.startsWith(SCHEME) ? missingFor(url) : Optional.empty());
     }
 
@@ -54,7 +54,8 @@ public record S3Access(
 
     private Optional<String> missingFor(String url) {
         if (credentials.isEmpty()) {
-            return Optional.of(url + " needs remote.storage.credentials: " + SettingTable.REMOTE_CREDENTIALS.allowed());
+            return Optional.of(
+                    url + " needs remote.storage.credentials: " + RemoteSettingTable.REMOTE_CREDENTIALS.allowed());
         }
         if (endpoint.isEmpty() && region.isEmpty()) {
             return Optional.of(

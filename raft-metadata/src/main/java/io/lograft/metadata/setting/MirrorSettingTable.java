@@ -1,0 +1,25 @@
+package io.lograft.metadata.setting;
+
+import static io.lograft.metadata.setting.AllowedValues.text;
+import static io.lograft.metadata.setting.NumberRange.ints;
+
+/** The settings of mirrors. */
+public final class MirrorSettingTable {
+    static final SettingRows ROWS = new SettingRows(SettingSection.MIRRORS);
+
+    public static final Setting<String> MIRROR_CONFIG_DIR = ROWS.broker("mirror.config.dir", text("a directory"))
+            .described("The directory with the client.properties files that mirrors name with --from-config. Every"
+                    + " broker needs the same files.");
+
+    public static final Setting<Integer> MIRROR_OFFSETS_INTERVAL = ROWS.broker(
+                    "mirror.offsets.interval.ms", ints(100, 3_600_000))
+            .byDefault(5_000)
+            .described("How often a mirror copies the committed offsets of groups.");
+
+    public static final Setting<Integer> MIRROR_TOPICS_INTERVAL = ROWS.broker(
+                    "mirror.topics.interval.ms", ints(100, 3_600_000))
+            .byDefault(30_000)
+            .described("How often a mirror looks for new topics, new partitions and changed settings.");
+
+    private MirrorSettingTable() {}
+}

@@ -1,0 +1,44 @@
+package io.lograft.metadata.setting;
+
+import static io.lograft.metadata.setting.AllowedValues.list;
+import static io.lograft.metadata.setting.AllowedValues.text;
+import static io.lograft.metadata.setting.NumberRange.ints;
+
+/** The settings of the metadata quorum. */
+public final class QuorumSettingTable {
+    static final SettingRows ROWS = new SettingRows(SettingSection.QUORUM);
+
+    public static final Setting<String> METADATA_VOTERS = ROWS.broker(
+                    "metadata.voters", list("ID@HOST:PORT[/GRPC_PORT],… for up to 7 brokers, best an odd number"))
+            .described("The brokers that store the metadata, with their Raft addresses, such as"
+                    + " 1@host1:7401,2@host2:7401,3@host3:7401. Give every broker the same list. If a gRPC port"
+                    + " is not the one before the Raft port, add it after a slash: 1@host1:9001/9500. The"
+                    + " default is this broker alone. A new quorum forms when all these voters are up. To change"
+                    + " the voters later, run \"lograft metadata add-voter\" or \"remove-voter\", and set this"
+                    + " key to the list that the command prints.");
+
+    public static final Setting<String> BOOTSTRAP_SERVERS = ROWS.broker(
+                    "metadata.bootstrap.servers", list("HOST:RAFT_PORT[/GRPC_PORT], several with commas between"))
+            .described("Further addresses at which a broker without metadata looks for its cluster. A broker"
+                    + " that finds a cluster there joins it, and does not create a new one. If the gRPC port is"
+                    + " left out, 7400, 7410 and so on are tried. In a Kafka file,"
+                    + " controller.quorum.bootstrap.servers sets this key.");
+
+    public static final Setting<String> METADATA_DIR = ROWS.broker("metadata.dir", text("a directory"))
+            .kafkaKey("metadata.log.dir")
+            .byDefault("./data/metadata")
+            .described("Where a voter keeps the Raft log and the metadata store. Do not use a temporary directory.");
+
+    public static final Setting<Integer> ELECTION_TIMEOUT_MIN = ROWS.broker(
+                    "metadata.election.timeout.min.ms", ints(50, 60_000))
+            .described("The shortest time that a voter waits for the Raft leader before it starts an election. A short"
+                    + " time speeds up failover, but causes needless elections on a busy machine. Give all voters the"
+                    + " same value. The default is 400.");
+
+    public static final Setting<Integer> ELECTION_TIMEOUT_MAX = ROWS.broker(
+                    "metadata.election.timeout.max.ms", ints(100, 120_000))
+            .described("The longest time that a voter waits for the Raft leader before it starts an election. The"
+                    + " default is 800, or twice the shortest time if that is more.");
+
+    private QuorumSettingTable() {}
+}

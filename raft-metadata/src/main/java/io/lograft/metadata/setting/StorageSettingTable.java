@@ -1,0 +1,58 @@
+package io.lograft.metadata.setting;
+
+import static io.lograft.metadata.setting.AllowedValues.list;
+import static io.lograft.metadata.setting.NumberRange.intsFrom;
+import static io.lograft.metadata.setting.NumberRange.longsFrom;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
+
+/** The settings of log directories and segment files. */
+public final class StorageSettingTable {
+    static final SettingRows ROWS = new SettingRows(SettingSection.STORAGE);
+
+    public static final Setting<String> LOG_DIRS = ROWS.broker("log.dirs", list("directories, separated by commas"))
+            .byDefault("./data/log")
+            .described("The directories for the logs. Do not use temporary directories.");
+
+    public static final Setting<Integer> RECOVERY_THREADS = ROWS.broker(
+                    "num.recovery.threads.per.data.dir", intsFrom(1).adjustedTo(1, 256))
+            .described("How many logs of one directory the broker opens at a time when it starts, and closes at a time"
+                    + " when it stops. The default is the number of cores.");
+
+    public static final Setting<Integer> OPEN_FILES_MAX = ROWS.broker("log.open.files.max", intsFrom(64))
+            .described("How many log files may be open at a time. The broker opens other files when it needs them. The"
+                    + " default is half of the limit of the process (ulimit -n), less 512 for connections and metadata,"
+                    + " and at most 4096.");
+
+    public static final Setting<Long> MOVE_BYTES_PER_SECOND = ROWS.broker(
+                    "replica.alter.log.dirs.io.max.bytes.per.second",
+                    longsFrom(1).adjustedTo(1 << 20, Long.MAX_VALUE).orNoLimit())
+            .byDefault(100 << 20)
+            .described("How fast \"lograft partition move-dir\" copies a replica to another log directory.");
+
+    public static final Setting<Integer> SEGMENT_BYTES = ROWS.broker("log.segment.bytes", intsFrom(1024))
+            .topicKey("segment.bytes")
+            .byDefault(1 << 30)
+            .changes(AT_RUN_TIME)
+            .described("The size at which a segment file is closed and the next one begins.");
+
+    public static final Setting<Integer> ROLL_HOURS = ROWS.broker(
+                    "log.roll.hours", intsFrom(1).orNoLimit())
+            .byDefault(168)
+            .described("The age at which a segment file is closed, if log.roll.ms is not set.");
+
+    public static final Setting<Long> ROLL_MS = ROWS.broker(
+                    "log.roll.ms", longsFrom(1).orNoLimit())
+            .topicKey("segment.ms")
+            .orInHours(ROLL_HOURS)
+            .changes(AT_RUN_TIME)
+            .described(
+                    "The age at which a segment file is closed and the next one begins. It overrides log.roll.hours.");
+
+    public static final Setting<Integer> INDEX_INTERVAL_BYTES = ROWS.broker("log.index.interval.bytes", intsFrom(0))
+            .topicKey("index.interval.bytes")
+            .byDefault(4096)
+            .changes(AT_RUN_TIME)
+            .described("How many bytes of log lie between two entries of the offset index.");
+
+    private StorageSettingTable() {}
+}

@@ -1,0 +1,53 @@
+package io.lograft.metadata.setting;
+
+import static io.lograft.metadata.setting.AllowedValues.flag;
+import static io.lograft.metadata.setting.AllowedValues.oneOf;
+import static io.lograft.metadata.setting.NumberRange.ints;
+import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
+
+/** The settings that govern how topics are created, written to and deleted. */
+public final class TopicSettingTable {
+    static final SettingRows ROWS = new SettingRows(SettingSection.TOPICS);
+
+    public static final Setting<Boolean> CREATES_TOPICS = ROWS.broker("auto.create.topics.enable", flag())
+            .byDefault(true)
+            .described("If true, the broker creates a topic that does not exist when a Kafka client uses it.");
+
+    public static final Setting<Boolean> DELETES_TOPICS = ROWS.broker("delete.topic.enable", flag())
+            .byDefault(true)
+            .changes(AT_START_AND_ANNOUNCED)
+            .newInMetadata()
+            .described("If false on any broker, no topic can be deleted.");
+
+    public static final Setting<Boolean> READ_ONLY = ROWS.withoutBrokerKey(flag())
+            .topicKey("read.only")
+            .byDefault(false)
+            .newInMetadata()
+            .described("If true, producers are refused. \"lograft mirror promote\" sets it in the cluster that it"
+                    + " copies from.");
+
+    public static final Setting<Integer> NUM_PARTITIONS = ROWS.broker("num.partitions", ints(1, 10_000))
+            .byDefault(1)
+            .described("The default number of partitions of a new topic.");
+
+    public static final Setting<Integer> REPLICATION_FACTOR = ROWS.broker("default.replication.factor", ints(1, 15))
+            .byDefault(3)
+            .described("The default number of replicas of a new topic. The topic gets fewer if fewer brokers are"
+                    + " live.");
+
+    public static final Setting<Integer> MIN_INSYNC_REPLICAS = ROWS.broker(
+                    "min.insync.replicas", ints(1, Short.MAX_VALUE))
+            .sameTopicKey()
+            .byDefault(2)
+            .described(
+                    "A write with acks=all succeeds only while this many replicas are in sync, or all replicas if the"
+                            + " topic has fewer. A topic gets the broker's value when it is created.");
+
+    public static final Setting<String> FLUSH_MODE = ROWS.broker("flush.mode", oneOf("commit", "os"))
+            .sameTopicKey()
+            .byDefault("commit")
+            .described("With commit, an acknowledged record is on the disk of every in-sync replica. With os, it is in"
+                    + " their page caches. A topic gets the broker's value when it is created.");
+
+    private TopicSettingTable() {}
+}
