@@ -32,7 +32,10 @@ public sealed interface RedriveEvent {
     }
 
     /** {@code isCopy} is true if a broker has committed the offset, as a copy of its stored position. */
-    record GroupOffset(long offset, boolean isCopy) {}
+    record GroupOffset(long offset, boolean isCopy) {
+        /** The text beside an offset that a broker has committed. */
+        public static final String COPY_TEXT = "copy of the queue's position";
+    }
 
     /** {@code next} is the place after all that was read, which includes other queues' letters. */
     record LettersRead(List<Letter> letters, LetterPlace next, long endOffset) implements RedriveEvent {}

@@ -37,9 +37,6 @@ public record CommittedRedrives(GroupCoordination groups, Function<BrokerId, Opt
     private static final Logger LOG = LoggerFactory.getLogger(CommittedRedrives.class);
     private static final long CALL_MS = 8_000;
 
-    /** The text beside an offset that a broker has committed. */
-    private static final String COPY = "copy of the queue's position";
-
     @Override
     public CompletableFuture<RedriveEvent> offsets(String queue) {
         return ask(
@@ -56,7 +53,8 @@ public record CommittedRedrives(GroupCoordination groups, Function<BrokerId, Opt
                                                         WireBytes.topicId(offset.getTopicId()), offset.getPartition()),
                                                 offset -> new RedriveEvent.GroupOffset(
                                                         offset.getOffset(),
-                                                        offset.getMetadata().equals(COPY))))))
+                                                        offset.getMetadata()
+                                                                .equals(RedriveEvent.GroupOffset.COPY_TEXT))))))
                 .thenApply(event -> unlessUnusable(queue, event, new RedriveEvent.Positions(Map.of(), Map.of())));
     }
 
@@ -69,7 +67,7 @@ public record CommittedRedrives(GroupCoordination groups, Function<BrokerId, Opt
                 .setPartition(letters.partition())
                 .setOffset(next.offset())
                 .setLeaderEpoch(next.epoch())
-                .setMetadata(COPY);
+                .setMetadata(RedriveEvent.GroupOffset.COPY_TEXT);
         return ask(
                         queue,
                         GroupServiceGrpc.getCommitOffsetsMethod(),

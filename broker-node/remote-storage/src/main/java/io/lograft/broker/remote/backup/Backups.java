@@ -4,6 +4,7 @@ import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -145,10 +146,11 @@ public final class Backups {
             return;
         }
         isAsking = true;
+        ClusterImage asked = context.image().get();
         var unused = coordinators
                 .get()
-                .thenCompose(shards ->
-                        endsOfOutputs(shards).thenAccept(found -> context.loop().execute(() -> save(shards, found))))
+                .thenCompose(shards -> endsOfOutputs(shards)
+                        .thenAccept(found -> context.loop().execute(() -> save(asked, shards, found))))
                 .whenComplete((done, failure) -> context.loop().execute(() -> {
                     if (failure != null) {
                         throw new IllegalStateException("the coordinators have failed to tell their offsets", failure);
@@ -166,15 +168,24 @@ public final class Backups {
                         Checkpoints.partitionsOf(context.image().get(), outputs).collect(Collectors.toSet()));
     }
 
-    private void save(List<ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
+    private void save(ClusterImage asked, List<ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
         ClusterImage image = context.image().get();
         Map<Term, OffsetSeries> led = new HashMap<>();
         for (ShardOffsets shard : shards) {
             Term term = new Term(shard.kind().prefix(image.clusterId()) + shard.partition() + "/", shard.leaderEpoch());
             OffsetSeries series = offsets.getOrDefault(term, new OffsetSeries(context, term.directory()));
             led.put(term, series);
-            series.offer(shard, new Checkpoints(image, outputEnds));
+            if (shard.offsets().stream().noneMatch(offset -> isRestoredSince(asked, image, offset))) {
+                series.offer(shard, new Checkpoints(image, outputEnds));
+            }
         }
         offsets = led;
+    }
+
+    /** Such an offset may stand for records that are given up. The next backup has the lowered one. */
+    private static boolean isRestoredSince(ClusterImage asked, ClusterImage now, SavedOffset offset) {
+        TopicId id = offset.partition().topic();
+        return now.topic(id).map(TopicImage::restoredEpoch).orElse(0)
+                > asked.topic(id).map(TopicImage::restoredEpoch).orElse(0);
     }
 }

@@ -73,8 +73,16 @@ final class OffsetSeries {
 
     private static SortedMap<PartitionId, Integer> leaderEpochs(ClusterImage image, List<SavedOffset> offsets) {
         SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
-        offsets.forEach(offset -> image.partition(offset.partition())
-                .ifPresent(partition -> epochs.put(offset.partition(), partition.leaderEpoch())));
+        for (SavedOffset offset : offsets) {
+            PartitionId id = offset.partition();
+            if (image.remote().isRestorable(id.topic())) {
+                // The topic is deleted. If it comes back, it continues after its uploads with a later epoch.
+                var uploaded = image.remote().log(id).extent().epochs();
+                epochs.put(id, uploaded.isEmpty() ? -1 : uploaded.getLast().epoch());
+            } else {
+                image.partition(id).ifPresent(partition -> epochs.put(id, partition.leaderEpoch()));
+            }
+        }
         return epochs;
     }
 

@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.broker.remote.format.SavedStage.Checkpoint;
@@ -64,6 +65,23 @@ final class OffsetPlan {
                 queues.put(queue, withAllPartitions(queue, ofQueue(queue, offsets, queueStages.get(queue))));
             }
         });
+        groups.replaceAll((group, offsets) ->
+                offsets.stream().map(this::notAheadOfItsQueue).toList());
+    }
+
+    /**
+     * The copy of a redrive's position is saved apart from the queue, and may be newer. The queue would then have
+     * neither the records that the redrive has opened, nor their letters.
+     */
+    private SavedOffset notAheadOfItsQueue(SavedOffset offset) {
+        if (!offset.metadata().equals(RedriveEvent.GroupOffset.COPY_TEXT)) {
+            return offset;
+        }
+        return offset.upTo(queues.getOrDefault(offset.group().replaceFirst("\\.redrive$", ""), List.of()).stream()
+                .filter(position -> !position.isStart() && position.partition().equals(offset.partition()))
+                .mapToLong(SavedOffset::offset)
+                .findFirst()
+                .orElse(0));
     }
 
     private static Map<String, SavedStage> byName(List<SavedStage> stages) {

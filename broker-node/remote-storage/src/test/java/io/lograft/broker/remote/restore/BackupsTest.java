@@ -82,6 +82,17 @@ final class BackupsTest {
         assertThat(newest().groups().offsets()).extracting(SavedOffset::offset).containsExactly(9L);
     }
 
+    /** If the topic is restored, records of later epochs take the offsets beyond its uploads. */
+    @Test
+    void anOffsetInADeletedTopicStandsOnlyForTheUploadedEpochs() {
+        upload(broker, 3);
+        int uploadedEpoch = broker.pointer().extent().epochs().getLast().epoch();
+        broker.deleteTopic();
+        coordinate(0, 5);
+
+        assertThat(newest().groups().leaderEpochs().values()).containsExactly(uploadedEpoch);
+    }
+
     @Test
     void aFailedBackupIsReportedAndRetried() {
         broker.store.refuses = call -> true;

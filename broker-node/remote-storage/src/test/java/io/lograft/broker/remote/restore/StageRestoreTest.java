@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
@@ -173,6 +174,19 @@ final class StageRestoreTest {
 
         assertThat(plan(2).groups()).containsKey("stage.redrive");
         assertThat(plan(2).atRisk()).isEmpty();
+    }
+
+    /** The group's backup may be newer than the queue's, which then lacks the records that the redrive has opened. */
+    @Test
+    void theCopyOfARedrivePositionIsNotAheadOfTheQueue() {
+        kind = BackupKeys.QUEUES;
+        work(2);
+        SavedOffset copy = new SavedOffset("stage.redrive", ORDERS, 2, RedriveEvent.GroupOffset.COPY_TEXT);
+        broker.store.objects.put(
+                new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 0, 1).key(),
+                new OffsetsBackup(List.of(copy), Optional.empty()).encode());
+
+        assertThat(plan(2).groups().get("stage.redrive")).containsExactly(copy.upTo(0));
     }
 
     @Test
