@@ -3,7 +3,7 @@ package io.lograft.cli;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.DecodedPart;
 import io.lograft.broker.schema.RecordDecoder;
-import io.lograft.broker.schema.RecordPart;
+import io.lograft.broker.schema.format.RecordPart;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;

@@ -1,7 +1,7 @@
 package io.lograft.cli;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.schema.RecordPart;
+import io.lograft.broker.schema.format.RecordPart;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.io.ByteArrayOutputStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.schema.DecodedPart;
-import io.lograft.broker.schema.SchemaFormat;
+import io.lograft.broker.schema.format.SchemaFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

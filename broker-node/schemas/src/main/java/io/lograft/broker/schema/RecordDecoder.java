@@ -1,5 +1,9 @@
 package io.lograft.broker.schema;
 
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;

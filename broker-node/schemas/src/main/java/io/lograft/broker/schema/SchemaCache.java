@@ -1,5 +1,9 @@
 package io.lograft.broker.schema;
 
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -5,6 +5,14 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.InvalidSchemaException;
+import io.lograft.broker.schema.format.JsonPayloads;
+import io.lograft.broker.schema.format.PayloadSchema;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.format.SchemaFormat;
+import io.lograft.broker.schema.format.SchemaLimits;
+import io.lograft.broker.schema.format.SchemaSource;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +26,6 @@ import java.util.function.LongSupplier;
 
 /** Fetches one schema with all that it refers to, and parses it. Used once, by one thread. */
 final class SchemaLoader {
-    private static final int REFERENCES_MAX = 200;
-    private static final int CHARS_MAX = 4 << 20;
     private static final Duration TIME_MAX = Duration.ofSeconds(15);
 
     /** Asks for Protobuf schemas as descriptors. Other formats, and some registries, ignore it. */
@@ -27,9 +33,6 @@ final class SchemaLoader {
 
     /** A schema, and the size of the responses that it was parsed from. */
     record Loaded(PayloadSchema schema, int chars) {}
-
-    /** The text of a schema, and the name by which others import it. */
-    record Source(String name, String text) {}
 
     private record Reference(String name, String subject, int version) {}
 
@@ -41,7 +44,7 @@ final class SchemaLoader {
     private final Set<Reference> seen = new HashSet<>();
 
     /** Each source comes after those that it refers to. */
-    private final List<Source> sources = new ArrayList<>();
+    private final List<SchemaSource> sources = new ArrayList<>();
 
     private int chars;
 
@@ -63,16 +66,15 @@ final class SchemaLoader {
             return new Loaded(new JsonPayloads(), 0);
         }
         addReferences(document, title);
-        sources.add(new Source("", document.text()));
         try {
             return new Loaded(
                     switch (document.type()) {
-                        case "AVRO" -> AvroPayloads.parse(sources);
-                        case "PROTOBUF" -> new ProtobufPayloads(ProtoFiles.link(sources));
+                        case "AVRO", "PROTOBUF" ->
+                            PayloadSchema.of(SchemaFormat.valueOf(document.type()), document.text(), sources);
                         default -> throw new DecodeException("its type " + document.type() + " is not supported");
                     },
                     chars);
-        } catch (DecodeException | RuntimeException invalid) {
+        } catch (DecodeException | InvalidSchemaException | RuntimeException invalid) {
             // The parsers report bad schemas with unchecked exceptions of many kinds.
             throw new DecodeException(title + " cannot be used: " + DecodeException.detail(invalid));
         } catch (StackOverflowError tooDeep) {
@@ -86,8 +88,8 @@ final class SchemaLoader {
             if (!seen.add(reference)) {
                 continue;
             }
-            if (seen.size() > REFERENCES_MAX) {
-                throw new DecodeException(title + " has more than " + REFERENCES_MAX + " references");
+            if (seen.size() > SchemaLimits.REFERENCES_MAX) {
+                throw new DecodeException(title + " has more than " + SchemaLimits.REFERENCES_MAX + " references");
             }
             String subject = encoded(reference.subject());
             Document referred = fetch(
@@ -95,7 +97,7 @@ final class SchemaLoader {
                     "version " + reference.version() + " of subject '" + reference.subject() + "', which " + title
                             + " refers to");
             addReferences(referred, title);
-            sources.add(new Source(reference.name(), referred.text()));
+            sources.add(new SchemaSource(reference.name(), referred.text()));
         }
     }
 
@@ -117,8 +119,9 @@ final class SchemaLoader {
             return Optional.empty();
         }
         chars += body.length();
-        if (chars > CHARS_MAX) {
-            throw new DecodeException("the schema and its references have more than " + CHARS_MAX + " characters");
+        if (chars > SchemaLimits.CHARS_WITH_REFERENCES_MAX) {
+            throw new DecodeException("the schema and its references have more than "
+                    + SchemaLimits.CHARS_WITH_REFERENCES_MAX + " characters");
         }
         try {
             return Optional.of(document(JsonParser.parseString(body).getAsJsonObject()));

@@ -9,6 +9,8 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.UnknownFieldSet;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,7 +120,7 @@ final class RecordDecoderTest {
                     AVRO     | "string"                          | feffffff0f   | cut off
                     AVRO     | "string"                          | 02ff         | not UTF-8
                     AVRO     | ["null","int"]                    | 04           | index 2
-                    AVRO     | {"type":"array","items":"null"}   | 8080808010   | would have more than
+                    AVRO     | {"type":"array","items":"null"}   | 8080808010   | far more values
                     AVRO     | {"type":"record","name":"A","fields":[{"name":"a","type":"A"}]} | | nested more than 200
                     AVRO     | {"type":"nothing"}                | 00           | schema 9 cannot be used
                     PROTOBUF | message {                         | 00           | schema 9 cannot be used

@@ -1,4 +1,4 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import io.lograft.record.RecordHeader;
 import java.nio.ByteBuffer;
@@ -15,13 +15,13 @@ import java.util.UUID;
  * @param resource where the registry has the schema
  * @param afterIdInHeader the rest of the header; null if the id is a prefix
  */
-record SchemaEnvelope(String schemaId, String resource, ByteBuffer afterIdInHeader, ByteBuffer payload) {
+public record SchemaEnvelope(String schemaId, String resource, ByteBuffer afterIdInHeader, ByteBuffer payload) {
     private static final byte NUMBER = 0;
     private static final byte GUID = 1;
     private static final int GUID_BYTES = 16;
 
     /** Empty if the part names no schema. */
-    static Optional<SchemaEnvelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
+    public static Optional<SchemaEnvelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
         for (RecordHeader header : headers.reversed()) {
             if (header.key().equals(part.header()) && header.value() != null) {
                 ByteBuffer id = ByteBuffer.wrap(header.value());

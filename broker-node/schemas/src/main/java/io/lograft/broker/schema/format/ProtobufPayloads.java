@@ -1,4 +1,4 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;

@@ -1,4 +1,4 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import java.util.Locale;
 
@@ -14,12 +14,12 @@ public enum RecordPart {
     }
 
     /** The header in which a serializer may name the schema, instead of in a prefix. */
-    String header() {
+    public String header() {
         return header;
     }
 
     /** The subject under which serializers register this part's schemas by default. */
-    String subject(String topic) {
+    public String subject(String topic) {
         return topic + "-" + name().toLowerCase(Locale.ROOT);
     }
 }

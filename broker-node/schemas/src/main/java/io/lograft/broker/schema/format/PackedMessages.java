@@ -1,4 +1,4 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;

@@ -1,4 +1,4 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
@@ -12,7 +12,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /** Puts the payloads of JSON Schema on one line. Numbers keep their digits. It does not validate by the schema. */
-final class JsonPayloads implements PayloadSchema {
+public final class JsonPayloads implements PayloadSchema {
     @Override
     public SchemaFormat format() {
         return SchemaFormat.JSON;

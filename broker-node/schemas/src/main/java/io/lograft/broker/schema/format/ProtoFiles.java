@@ -1,4 +1,4 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import com.google.protobuf.AnyProto;
 import com.google.protobuf.ApiProto;
@@ -73,7 +73,7 @@ final class ProtoFiles {
             TimeOfDayProto.getDescriptor());
 
     /** Kafka Connect's converter imports this type without a reference too. */
-    private static final SchemaLoader.Source CONNECT_DECIMAL = new SchemaLoader.Source(
+    private static final SchemaSource CONNECT_DECIMAL = new SchemaSource(
             "confluent/type/decimal.proto",
             "syntax = \"proto3\"; package confluent.type;"
                     + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }");
@@ -81,18 +81,17 @@ final class ProtoFiles {
     private ProtoFiles() {}
 
     /** Returns the last source's file. Each source comes after its imports. */
-    static FileDescriptor link(List<SchemaLoader.Source> sources) throws DecodeException {
+    static FileDescriptor link(List<SchemaSource> sources) throws DecodeException {
         Map<String, FileDescriptor> files = new HashMap<>();
         BUILT_IN.forEach(file -> files.put(file.getName(), file));
         FileDescriptor last = add(CONNECT_DECIMAL, files);
-        for (SchemaLoader.Source source : sources) {
+        for (SchemaSource source : sources) {
             last = add(source, files);
         }
         return last;
     }
 
-    private static FileDescriptor add(SchemaLoader.Source source, Map<String, FileDescriptor> files)
-            throws DecodeException {
+    private static FileDescriptor add(SchemaSource source, Map<String, FileDescriptor> files) throws DecodeException {
         try {
             FileDescriptorProto parsed = BASE64.matcher(source.text()).matches()
                     ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(source.text()))

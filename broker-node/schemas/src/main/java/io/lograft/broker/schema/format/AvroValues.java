@@ -1,12 +1,10 @@
-package io.lograft.broker.schema;
+package io.lograft.broker.schema.format;
 
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -23,16 +21,64 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import org.apache.avro.Schema;
 
-/** Writes Avro's scalars as people read them: times in ISO 8601, decimals as numbers, and other bytes in base64. */
-final class AvroValues {
+/**
+ * Writes Avro's values as JSON that people read: times in ISO 8601, decimals as numbers, and other bytes in base64. A
+ * union shows as the value of its branch.
+ */
+final class AvroValues implements AvroSink {
     /** Printing a number takes more than linear time. */
     private static final int DECIMAL_BYTES_MAX = 256;
 
     private static final int UUID_BYTES = 16;
 
-    private AvroValues() {}
+    private final JsonWriter out;
 
-    static void writeWhole(Schema schema, long value, JsonWriter out) throws IOException {
+    AvroValues(JsonWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public void beginObject() throws IOException {
+        out.beginObject();
+    }
+
+    @Override
+    public void name(String name) throws IOException {
+        out.name(name);
+    }
+
+    @Override
+    public void endObject() throws IOException {
+        out.endObject();
+    }
+
+    @Override
+    public void beginArray() throws IOException {
+        out.beginArray();
+    }
+
+    @Override
+    public void endArray() throws IOException {
+        out.endArray();
+    }
+
+    @Override
+    public void text(String value) throws IOException {
+        out.value(value);
+    }
+
+    @Override
+    public void truth(boolean value) throws IOException {
+        out.value(value);
+    }
+
+    @Override
+    public void nothing() throws IOException {
+        out.nullValue();
+    }
+
+    @Override
+    public void whole(Schema schema, long value) throws IOException {
         Optional<String> time = time(logicalType(schema), value);
         if (time.isPresent()) {
             out.value(time.get());
@@ -42,7 +88,8 @@ final class AvroValues {
     }
 
     /** JSON has no numbers for NaN and the infinities. */
-    static void writeReal(Number value, JsonWriter out) throws IOException {
+    @Override
+    public void real(Number value) throws IOException {
         if (Double.isFinite(value.doubleValue())) {
             out.value(value);
         } else {
@@ -50,7 +97,8 @@ final class AvroValues {
         }
     }
 
-    static void writeBytes(Schema schema, byte[] bytes, JsonWriter out) throws IOException {
+    @Override
+    public void bytes(Schema schema, byte[] bytes) throws IOException {
         OptionalInt scale = decimalScale(schema);
         if (scale.isPresent() && bytes.length > 0 && bytes.length <= DECIMAL_BYTES_MAX) {
             out.value(new BigDecimal(new BigInteger(bytes), scale.getAsInt()));
@@ -73,17 +121,6 @@ final class AvroValues {
         }
         String digits = String.valueOf(scale);
         return digits.matches("-?[0-9]{1,9}") ? OptionalInt.of(Integer.parseInt(digits)) : OptionalInt.empty();
-    }
-
-    static String text(byte[] bytes) throws DecodeException {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException binary) {
-            throw new DecodeException("a string is not UTF-8 text");
-        }
     }
 
     private static String logicalType(Schema schema) {

@@ -1,0 +1,75 @@
+package io.lograft.broker.schema.format;
+
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.util.List;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+
+/** An Avro schema. Its meaning has all properties, because Parsing Canonical Form drops defaults and logical types. */
+final class AvroSchema extends ParsedSchema implements PayloadSchema {
+    private final String text;
+    private final Schema root;
+    private final String meaning;
+
+    private AvroSchema(String text, Schema root) throws InvalidSchemaException {
+        this.text = text;
+        this.root = root;
+        this.meaning = digest(JsonText.canonical(JsonText.parseSchema(root.toString())));
+    }
+
+    static AvroSchema parse(String text, List<SchemaSource> references, Origin origin) throws InvalidSchemaException {
+        Schema.Parser parser = origin == Origin.NEW
+                ? new Schema.Parser()
+                : new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+        for (SchemaSource reference : references) {
+            parser.parse(reference.text());
+        }
+        return new AvroSchema(text, parser.parse(text));
+    }
+
+    @Override
+    public SchemaFormat format() {
+        return SchemaFormat.AVRO;
+    }
+
+    @Override
+    public String meaning() {
+        return meaning;
+    }
+
+    @Override
+    public String text() {
+        return text;
+    }
+
+    @Override
+    public String textIn(String form) {
+        return form.equalsIgnoreCase("resolved") ? root.toString() : text;
+    }
+
+    @Override
+    public String recordName() {
+        return switch (root.getType()) {
+            case RECORD, ENUM, FIXED -> root.getFullName();
+            default -> "";
+        };
+    }
+
+    @Override
+    public void check(SchemaEnvelope envelope) throws IOException {
+        AvroPayloads.read(root, envelope.payload(), AvroSink.NONE);
+    }
+
+    @Override
+    public Rendering render(SchemaEnvelope envelope, int jsonCharsMax) throws IOException {
+        LimitedText json = new LimitedText(jsonCharsMax);
+        AvroPayloads.read(root, envelope.payload(), new AvroValues(new JsonWriter(json)));
+        return new Rendering(recordName(), json.toString());
+    }
+
+    @Override
+    Findings reading(ParsedSchema writer, Comparison comparison) {
+        return AvroCompatibility.of(root, ((AvroSchema) writer).root, comparison);
+    }
+}

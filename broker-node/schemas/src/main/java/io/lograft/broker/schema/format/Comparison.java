@@ -1,0 +1,61 @@
+package io.lograft.broker.schema.format;
+
+/** One comparison of a reading with a writing schema: what its messages call the two, and how long it may take. */
+final class Comparison {
+    private static final String CANDIDATE = "the new schema";
+
+    /** About a second of work. Schemas of the largest size need a fifth of it. */
+    private static final int STEPS_MAX = 1_000_000;
+
+    /** The comparison has used up its steps. */
+    static final class TooLong extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final String earlierName;
+    private final boolean isBackward;
+    private final CompatibilityPolicy policy;
+    private int steps;
+
+    private Comparison(String earlierName, boolean isBackward, CompatibilityPolicy policy) {
+        this.earlierName = earlierName;
+        this.isBackward = isBackward;
+        this.policy = policy;
+    }
+
+    static Comparison backward(String earlierName, CompatibilityPolicy policy) {
+        return new Comparison(earlierName, true, policy);
+    }
+
+    static Comparison forward(String earlierName, CompatibilityPolicy policy) {
+        return new Comparison(earlierName, false, policy);
+    }
+
+    String reader() {
+        return isBackward ? CANDIDATE : earlierName;
+    }
+
+    String writer() {
+        return isBackward ? earlierName : CANDIDATE;
+    }
+
+    /** Such as "int in the new schema, but long in version 3". */
+    String contrast(Object ofReader, Object ofWriter) {
+        return ofReader + " in " + reader() + ", but " + ofWriter + " in " + writer();
+    }
+
+    /** Users can change only the new schema, so the cure depends on its role. */
+    String cure(String ifItReads, String ifItWrites) {
+        return isBackward ? ifItReads : ifItWrites;
+    }
+
+    boolean isLenient() {
+        return policy == CompatibilityPolicy.LENIENT;
+    }
+
+    void step() {
+        if (++steps > STEPS_MAX) {
+            throw new TooLong();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.broker.schema.format;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What a comparison found in one part of a schema. Immutable. The paths are relative to that part, so the findings of a
+ * named type hold wherever it is used.
+ */
+record Findings(List<Finding> refusals, List<Finding> warnings) {
+    static final Findings NONE = new Findings(List.of(), List.of());
+
+    /** More would not be read, and a type that is used twice at each level would double them each time. */
+    private static final int KEPT_MAX = 10;
+
+    /** {@code text} continues a sentence whose subject is the field. */
+    record Finding(String path, String text) {
+        Finding within(String name) {
+            return new Finding(path.isEmpty() || path.startsWith("[") ? name + path : name + "." + path, text);
+        }
+
+        String message() {
+            return (path.isEmpty() ? "the schema " : "field '" + path + "' ") + text;
+        }
+    }
+
+    static Findings refusal(String problem, String cure) {
+        return new Findings(List.of(new Finding("", problem + "; " + cure)), List.of());
+    }
+
+    static Findings warning(String problem) {
+        return new Findings(List.of(), List.of(new Finding("", problem)));
+    }
+
+    boolean isCompatible() {
+        return refusals.isEmpty();
+    }
+
+    /** The same findings, as the parent of the field {@code name} sees them. */
+    Findings within(String name) {
+        return equals(NONE) ? NONE : new Findings(within(name, refusals), within(name, warnings));
+    }
+
+    private static List<Finding> within(String name, List<Finding> findings) {
+        return findings.stream().map(finding -> finding.within(name)).toList();
+    }
+
+    Findings and(Findings other) {
+        return other.equals(NONE)
+                ? this
+                : new Findings(joined(refusals, other.refusals), joined(warnings, other.warnings));
+    }
+
+    private static List<Finding> joined(List<Finding> first, List<Finding> second) {
+        return Stream.concat(first.stream(), second.stream())
+                .distinct()
+                .limit(KEPT_MAX)
+                .toList();
+    }
+
+    Verdict verdict() {
+        return new Verdict(
+                refusals.stream().map(Finding::message).toList(),
+                warnings.stream().map(Finding::message).toList());
+    }
+}

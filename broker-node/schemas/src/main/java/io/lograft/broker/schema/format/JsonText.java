@@ -1,0 +1,61 @@
+package io.lograft.broker.schema.format;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses the JSON of schemas, and prints it in a form that does not depend on how it was written. */
+final class JsonText {
+    private static final Pattern PLACE = Pattern.compile("at line \\d+ column \\d+");
+    private static final int NESTING_MAX = 1000;
+
+    private JsonText() {}
+
+    static JsonElement parseSchema(String text) throws InvalidSchemaException {
+        JsonReader in = new JsonReader(new StringReader(text));
+        in.setStrictness(Strictness.STRICT);
+        in.setNestingLimit(NESTING_MAX);
+        try {
+            JsonElement parsed = JsonParser.parseReader(in);
+            if (in.peek() != JsonToken.END_DOCUMENT) {
+                throw new InvalidSchemaException("it has text after its JSON");
+            }
+            return parsed;
+        } catch (JsonParseException | IOException malformed) {
+            Matcher place = PLACE.matcher(String.valueOf(malformed.getMessage()));
+            throw new InvalidSchemaException("it is not valid JSON" + (place.find() ? " " + place.group() : ""));
+        }
+    }
+
+    /** Keys are sorted, and 1.0 is 1. */
+    static String canonical(JsonElement value) {
+        return normalized(value).toString();
+    }
+
+    private static JsonElement normalized(JsonElement value) {
+        if (value instanceof JsonObject object) {
+            JsonObject sorted = new JsonObject();
+            new TreeMap<>(object.asMap()).forEach((name, member) -> sorted.add(name, normalized(member)));
+            return sorted;
+        }
+        if (value instanceof JsonArray array) {
+            JsonArray elements = new JsonArray();
+            array.forEach(element -> elements.add(normalized(element)));
+            return elements;
+        }
+        return value instanceof JsonPrimitive scalar && scalar.isNumber()
+                ? new JsonPrimitive(scalar.getAsBigDecimal().stripTrailingZeros())
+                : value;
+    }
+}

@@ -1,0 +1,96 @@
+package io.lograft.broker.schema.format;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * A schema with all that it refers to. Immutable, and safe for use by several threads.
+ *
+ * <p>The {@code references} of both parsers are the whole closure: each once, and after those that it refers to. A
+ * Protobuf schema is .proto text, or a {@code FileDescriptorProto} in Base64.
+ */
+public abstract class ParsedSchema {
+    /** A stored schema may come from a registry that checked less, and must stay usable. */
+    enum Origin {
+        NEW,
+        STORED
+    }
+
+    ParsedSchema() {}
+
+    /** Parses a schema that is to be registered. It must be valid, and within the {@link SchemaLimits}. */
+    public static ParsedSchema ofNew(SchemaFormat format, String text, List<SchemaSource> references)
+            throws InvalidSchemaException {
+        SchemaLimits.check(format, text, references);
+        return parse(format, text, references, Origin.NEW);
+    }
+
+    /** Parses a schema that is stored, imported or looked up. It may have invalid defaults and names. */
+    public static ParsedSchema ofStored(SchemaFormat format, String text, List<SchemaSource> references)
+            throws InvalidSchemaException {
+        return parse(format, text, references, Origin.STORED);
+    }
+
+    private static ParsedSchema parse(SchemaFormat format, String text, List<SchemaSource> references, Origin origin)
+            throws InvalidSchemaException {
+        if (text.isBlank()) {
+            throw new InvalidSchemaException("it is empty");
+        }
+        try {
+            return switch (format) {
+                case AVRO -> AvroSchema.parse(text, references, origin);
+                case PROTOBUF, JSON -> throw new InvalidSchemaException("the format " + format + " is not supported");
+            };
+        } catch (RuntimeException invalid) {
+            // The libraries report bad schemas with unchecked exceptions of many kinds.
+            throw new InvalidSchemaException(DecodeException.detail(invalid));
+        } catch (StackOverflowError tooDeep) {
+            // The libraries recurse, and have no limit of their own. They keep no state that could be left damaged.
+            throw new InvalidSchemaException("it is nested too deeply");
+        }
+    }
+
+    public abstract SchemaFormat format();
+
+    /**
+     * A digest that is equal for two schemas of one format if they mean the same, however they are written. It may
+     * change with a release, so it must not be stored. Compare the lists of references beside it.
+     */
+    public abstract String meaning();
+
+    /** The text as it came. A Protobuf descriptor is printed as .proto text. */
+    public abstract String text();
+
+    /**
+     * The text in the form that the API's parameter {@code format} names: {@code serialized} for a Protobuf
+     * descriptor, or {@code resolved} for Avro with its references inlined. Any other form gives {@link #text()}.
+     */
+    public abstract String textIn(String form);
+
+    /** The full name of the Avro record, of the first Protobuf message, or the JSON Schema's title. May be empty. */
+    public abstract String recordName();
+
+    /** The name of the type that this payload has. A Protobuf record says which of the schema's messages it is. */
+    public String recordName(SchemaEnvelope envelope) throws IOException {
+        return recordName();
+    }
+
+    /** Throws, with the field and the reason, unless the payload fits the schema to its last byte. */
+    public abstract void check(SchemaEnvelope envelope) throws IOException;
+
+    /** What keeps this schema from reading the records of {@code writer}, which has the same format. */
+    abstract Findings reading(ParsedSchema writer, Comparison comparison);
+
+    static String digest(String canonical) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(canonical.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every JDK has SHA-256", missing);
+        }
+    }
+}
