@@ -71,7 +71,7 @@ public final class Compaction {
             long opaqueBatches) {}
 
     /** A closed segment, and its view from when the compaction began. */
-    record Source(Segment segment, Segment.View view) {
+    record Source(Segment segment, SegmentView view) {
         SegmentShape shape() {
             return shapeOf(view);
         }
@@ -159,7 +159,7 @@ public final class Compaction {
     }
 
     /** The closed segments up to an offset. */
-    static List<Source> sources(List<Segment> segments, List<Segment.View> sealed, long endOffset) {
+    static List<Source> sources(List<Segment> segments, List<SegmentView> sealed, long endOffset) {
         List<Source> sources = new ArrayList<>();
         for (int i = 0; i < sealed.size() && sealed.get(i).nextOffset() <= endOffset; i++) {
             sources.add(new Source(segments.get(i), sealed.get(i)));
@@ -167,7 +167,7 @@ public final class Compaction {
         return sources;
     }
 
-    static SegmentShape shapeOf(Segment.View view) {
+    static SegmentShape shapeOf(SegmentView view) {
         return new SegmentShape(
                 view.baseOffset(), view.nextOffset(), view.sizeBytes(), view.maxTimestampMs(), view.firstAppendMs());
     }
@@ -181,7 +181,7 @@ public final class Compaction {
             placed.reset();
             placed.loadIndexed(nowMs, indexIntervalBytes);
             placed.seal();
-            placed.forceAll();
+            placed.files().force();
         }
         Check.that(
                 placed.nextOffset() == end,
@@ -316,7 +316,7 @@ public final class Compaction {
         }
     }
 
-    private void copy(Segment.View view, BatchCleaner cleaner, Writer writer) throws IOException {
+    private void copy(SegmentView view, BatchCleaner cleaner, Writer writer) throws IOException {
         BatchScanner scanner = new BatchScanner(view.log(), 0, view.sizeBytes(), view.baseOffset());
         while (!isGivenUp && scanner.nextVerified()) {
             ByteBuffer bytes = scanner.bytes();
@@ -368,7 +368,7 @@ public final class Compaction {
             for (BatchHeader header : headers) {
                 segment.note(header, input.config().indexIntervalBytes());
             }
-            segment.spillIndexes();
+            segment.indexes().spill();
             headers.clear();
             buffer.clear();
         }
@@ -376,7 +376,7 @@ public final class Compaction {
         void finish() throws IOException {
             write();
             segment.seal();
-            segment.forceAll();
+            segment.files().force();
         }
     }
 }

@@ -28,7 +28,7 @@ final class CompactionLedger {
         this.nextHorizonMs = checkpoint.cleanedTo() == 0 ? Long.MAX_VALUE : files.readTombstoneHorizon();
     }
 
-    Optional<CompactionPolicy.Plan> plan(List<Segment.View> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
+    Optional<CompactionPolicy.Plan> plan(List<SegmentView> sealed, long stableEnd, CleanupConfig cleanup, long nowMs) {
         if (!cleanup.compacts()) {
             return Optional.empty();
         }
@@ -53,7 +53,7 @@ final class CompactionLedger {
         placed.lastAppendAt(old.getLast().retained().lastAppendMs());
         isUnsettled = true;
         for (Segment segment : old) {
-            discarded.add(() -> segment.deleteDiscarded(PartitionFiles.REPLACED_SUFFIX));
+            discarded.add(() -> segment.files().deleteDiscarded(PartitionFiles.REPLACED_SUFFIX));
         }
         segments.subList(first, end).clear();
         segments.add(first, placed);

@@ -133,7 +133,7 @@ final class FlushLedger {
         Check.that(underWay == null, "a flush round is under way already");
         List<LogFile> toForce = new ArrayList<>();
         for (Segment segment : sealed) {
-            toForce.addAll(segment.allFiles());
+            toForce.addAll(segment.files().all());
         }
         if (active.nextOffset() > flushedOffset) {
             toForce.add(active.log());

@@ -116,7 +116,7 @@ final class LogAppender {
     private void makeRoomFor(int size, long lastOffset, long nowMs) throws IOException {
         Segment active = contents.active();
         active.cutRemainsOfFailure();
-        active.spillIndexes();
+        active.indexes().spill();
         if (!active.hasRoomFor(size, lastOffset, contents.config().segmentBytes())
                 || active.isOlderThan(contents.config().rollAgeMs(), nowMs)) {
             contents.roll();
@@ -167,7 +167,7 @@ final class LogAppender {
             written.write(batch, nowMs);
             written.note(header, contents.config().indexIntervalBytes());
             written.seal();
-            written.forceAll();
+            written.files().force();
             written.close();
             // The rename becomes durable with the next directory fsync; from there on a recovery finishes it.
             files.store().rename(written.log().path(), files.swapPath(header.baseOffset(), start.offset() + 1));

@@ -79,7 +79,7 @@ final class LogContents {
         if (!producers.hasTransactions()) {
             return producers.entriesBelow(offset);
         }
-        Segment.View segment = LogReplay.viewOf(segments, offset);
+        SegmentView segment = LogReplay.viewOf(segments, offset);
         boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
         long end = isWithin ? segment.seek(offset).header().baseOffset() : Math.min(offset, active().nextOffset());
         long appendedMs = segments.stream()

@@ -120,7 +120,7 @@ final class LogReader {
 
     private static LogRead.Batches readFile(
             LogView view, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory) throws IOException {
-        Segment.View segment = view.segment(view.segmentOf(offset));
+        SegmentView segment = view.segment(view.segmentOf(offset));
         BatchScanner scanner = segment.seek(offset);
         long position = scanner.position();
         BatchHeader first = scanner.header();

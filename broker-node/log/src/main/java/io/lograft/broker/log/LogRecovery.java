@@ -297,7 +297,7 @@ final class LogRecovery {
                 segment.firstAppendAt(Math.min(nowMs, Math.max(0, batch.maxTimestampMs())));
             }
             segment.note(batch, config.indexIntervalBytes());
-            segment.spillIndexes();
+            segment.indexes().spill();
             lastEpoch = OptionalInt.of(batch.leaderEpoch());
         }
         return scanner.damage();
@@ -321,7 +321,7 @@ final class LogRecovery {
                 if (isSealed) {
                     segment.seal();
                 }
-                segment.forceAll();
+                segment.files().force();
                 isChanged = true;
             }
         }
@@ -372,7 +372,7 @@ final class LogRecovery {
         if (offset == segments.getLast().nextOffset() && lastEpoch.isPresent()) {
             return lastEpoch.getAsInt();
         }
-        Segment.View segment = LogReplay.viewOf(segments, offset - 1);
+        SegmentView segment = LogReplay.viewOf(segments, offset - 1);
         return segment.seek(offset - 1).header().leaderEpoch();
     }
 }

@@ -44,7 +44,7 @@ final class LogReplay {
     static void forEachBatch(List<Segment> segments, long from, long end, BatchVisitor visitor) throws IOException {
         long next = Math.max(from, segments.getFirst().baseOffset());
         while (next < end) {
-            Segment.View segment = viewOf(segments, next);
+            SegmentView segment = viewOf(segments, next);
             BatchScanner scanner = segment.seek(next);
             boolean hasMore = true;
             while (hasMore && scanner.header().baseOffset() < end) {
@@ -61,7 +61,7 @@ final class LogReplay {
         }
     }
 
-    static Segment.View viewOf(List<Segment> segments, long offset) {
+    static SegmentView viewOf(List<Segment> segments, long offset) {
         return segmentOf(segments, offset).view();
     }
 

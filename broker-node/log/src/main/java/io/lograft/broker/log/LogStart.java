@@ -77,7 +77,7 @@ final class LogStart {
     private record Dropped(Segment segment) implements Deletion {
         @Override
         public void run() throws IOException {
-            segment.deleteDiscarded(PartitionFiles.DISCARDED_SUFFIX);
+            segment.files().deleteDiscarded(PartitionFiles.DISCARDED_SUFFIX);
         }
 
         @Override

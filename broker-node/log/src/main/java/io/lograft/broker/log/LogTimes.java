@@ -39,8 +39,8 @@ final class LogTimes {
         return new LogTimes(view, endOffsetExclusive).greatest();
     }
 
-    private List<Segment.View> segments() {
-        List<Segment.View> segments = new ArrayList<>();
+    private List<SegmentView> segments() {
+        List<SegmentView> segments = new ArrayList<>();
         for (int i = view.segmentOf(start); i < view.segmentCount(); i++) {
             if (view.segment(i).baseOffset() < end) {
                 segments.add(view.segment(i));
@@ -50,7 +50,7 @@ final class LogTimes {
     }
 
     private Optional<OffsetAndTime> first(long timestampMs) throws IOException {
-        for (Segment.View segment : segments()) {
+        for (SegmentView segment : segments()) {
             if (segment.maxTimestampMs() >= timestampMs) {
                 var found = firstIn(segment, timestampMs);
                 if (found.isPresent()) {
@@ -61,7 +61,7 @@ final class LogTimes {
         return Optional.empty();
     }
 
-    private Optional<OffsetAndTime> firstIn(Segment.View segment, long timestampMs) throws IOException {
+    private Optional<OffsetAndTime> firstIn(SegmentView segment, long timestampMs) throws IOException {
         Walk walk = new Walk(segment, walkFrom(segment, entryBelow(segment, timestampMs)));
         while (walk.next()) {
             if (walk.header().maxTimestampMs() >= timestampMs) {
@@ -81,12 +81,12 @@ final class LogTimes {
     }
 
     private Optional<OffsetAndTime> greatest() throws IOException {
-        List<Segment.View> candidates = segments();
-        candidates.sort(Comparator.comparingLong(Segment.View::maxTimestampMs)
+        List<SegmentView> candidates = segments();
+        candidates.sort(Comparator.comparingLong(SegmentView::maxTimestampMs)
                 .reversed()
-                .thenComparingLong(Segment.View::baseOffset));
+                .thenComparingLong(SegmentView::baseOffset));
         Optional<OffsetAndTime> best = Optional.empty();
-        for (Segment.View segment : candidates) {
+        for (SegmentView segment : candidates) {
             // A segment's greatest timestamp is only an upper bound: its record may lie below the log start or beyond
             // the end.
             if (best.isPresent() && best.get().timestampMs() > segment.maxTimestampMs()) {
@@ -106,7 +106,7 @@ final class LogTimes {
         return difference > 0 || (difference == 0 && isFirst) ? one : other;
     }
 
-    private Optional<OffsetAndTime> greatestIn(Segment.View segment) throws IOException {
+    private Optional<OffsetAndTime> greatestIn(SegmentView segment) throws IOException {
         var claimed = firstIn(segment, segment.maxTimestampMs());
         if (claimed.isPresent()) {
             return claimed;
@@ -125,7 +125,7 @@ final class LogTimes {
         return greatestFrom(segment, segment.baseOffset());
     }
 
-    private int lastEntryBelowEnd(Segment.View segment) throws IOException {
+    private int lastEntryBelowEnd(SegmentView segment) throws IOException {
         int low = 0;
         int high = segment.times().count() - 1;
         while (low <= high) {
@@ -139,7 +139,7 @@ final class LogTimes {
         return high;
     }
 
-    private Optional<OffsetAndTime> greatestFrom(Segment.View segment, long from) throws IOException {
+    private Optional<OffsetAndTime> greatestFrom(SegmentView segment, long from) throws IOException {
         Optional<OffsetAndTime> best = Optional.empty();
         Walk walk = new Walk(segment, from);
         while (walk.next()) {
@@ -160,7 +160,7 @@ final class LogTimes {
     /**
      * The last entry below a timestamp: all batches up to the offset in it are older than that. -1 if there is none.
      */
-    private static int entryBelow(Segment.View segment, long timestampMs) throws IOException {
+    private static int entryBelow(SegmentView segment, long timestampMs) throws IOException {
         return timestampMs == Long.MIN_VALUE ? -1 : segment.times().floor(timestampMs - 1);
     }
 
@@ -169,7 +169,7 @@ final class LogTimes {
      * each other and the batch there has the time that the entry says; else the segment's start. Of two entries, one of
      * which is damaged, either the other is right, which is enough, or they do not fit.
      */
-    private static long walkFrom(Segment.View segment, int entry) throws IOException {
+    private static long walkFrom(SegmentView segment, int entry) throws IOException {
         if (entry < 1) {
             return segment.baseOffset();
         }
@@ -191,11 +191,11 @@ final class LogTimes {
 
     /** The verified batches of a segment, from one offset on or from the log start, if that is later, to the end. */
     private final class Walk {
-        private final Segment.View segment;
+        private final SegmentView segment;
         private final long from;
         private BatchScanner scanner;
 
-        private Walk(Segment.View segment, long from) {
+        private Walk(SegmentView segment, long from) {
             this.segment = segment;
             this.from = Math.max(from, start);
         }

@@ -22,14 +22,14 @@ record LogView(
         long logEndOffset,
         long flushedOffset,
         Sealed sealed,
-        Segment.View active,
+        SegmentView active,
         Tail.View tail,
         EpochHistory epochs,
         FlushMode flushMode,
         RemoteSpan remote) {
 
     /** The segments that are not written to any more, ascending, their size, and if any has aborts. */
-    record Sealed(List<Segment.View> views, long sizeBytes, boolean hasAborts) {
+    record Sealed(List<SegmentView> views, long sizeBytes, boolean hasAborts) {
         static Sealed of(List<Segment> segments) {
             return ofViews(segments.subList(0, segments.size() - 1).stream()
                     .map(Segment::view)
@@ -40,10 +40,10 @@ record LogView(
             return ofViews(views.subList(0, Math.min(count, views.size())));
         }
 
-        private static Sealed ofViews(List<Segment.View> views) {
+        private static Sealed ofViews(List<SegmentView> views) {
             return new Sealed(
                     views,
-                    views.stream().mapToLong(Segment.View::sizeBytes).sum(),
+                    views.stream().mapToLong(SegmentView::sizeBytes).sum(),
                     views.stream().anyMatch(view -> view.aborts().count() > 0));
         }
     }
@@ -67,7 +67,7 @@ record LogView(
         return sealed.views().size() + 1;
     }
 
-    Segment.View segment(int index) {
+    SegmentView segment(int index) {
         return index < sealed.views().size() ? sealed.views().get(index) : active;
     }
 
@@ -110,7 +110,7 @@ record LogView(
     List<SegmentInfo> segmentInfos() {
         List<SegmentInfo> infos = new ArrayList<>(segmentCount());
         for (int i = 0; i < segmentCount(); i++) {
-            Segment.View s = segment(i);
+            SegmentView s = segment(i);
             infos.add(new SegmentInfo(s.baseOffset(), s.nextOffset(), s.sizeBytes(), s.maxTimestampMs()));
         }
         return infos;

@@ -437,7 +437,7 @@ public final class PartitionLog {
         FlushRound round = beginFlush();
         round.run();
         Check.that(completeFlush(round), name + ": the last flush did not count");
-        contents.active().forceAll();
+        contents.active().files().force();
         ledger.closed(
                 contents.segments(), contents.producers(), contents.epochs().lastEpoch());
         contents.tail().clear();

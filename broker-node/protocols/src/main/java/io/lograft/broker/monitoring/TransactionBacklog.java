@@ -27,8 +27,9 @@ public record TransactionBacklog(long heldBackRecords, List<ProducerStatus> open
             ReadView view = replica.view();
             if (view.isLeader() && view.lastStableOffset() < view.highWatermark()) {
                 records += view.highWatermark() - Math.max(view.lastStableOffset(), view.logStartOffset());
-                answers.add(
-                        replica.openTransactions().completeOnTimeout(List.of(), ANSWER_MS_MAX, TimeUnit.MILLISECONDS));
+                answers.add(replica.queries()
+                        .openTransactions()
+                        .completeOnTimeout(List.of(), ANSWER_MS_MAX, TimeUnit.MILLISECONDS));
             }
         }
         long heldBackRecords = records;

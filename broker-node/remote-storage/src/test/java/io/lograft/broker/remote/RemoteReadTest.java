@@ -258,6 +258,8 @@ final class RemoteReadTest {
 
     /** Past the leader's question to the coordinator. */
     private void append(ByteBuffer batch) {
-        broker.await(broker.replica().withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, broker.wallMs())));
+        broker.await(broker.replica()
+                .storage()
+                .withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, broker.wallMs())));
     }
 }

@@ -468,7 +468,7 @@ public final class TieredBroker implements Clock {
 
     public void compact() throws IOException {
         pass(2_000);
-        replica().checkpointed(await(replica().state()));
+        replica().storage().checkpointed(await(replica().storage().state()));
         settle();
         PartitionLog log = log();
         Compaction.Host host = new Compaction.Host() {

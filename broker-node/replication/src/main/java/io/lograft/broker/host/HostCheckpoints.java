@@ -88,7 +88,7 @@ final class HostCheckpoints {
     private void ask(Collection<PartitionRuntime> runtimes, CompletableFuture<Void> done) {
         Map<PartitionRuntime, CompletableFuture<LogDirectory.Checkpoint>> asked = new LinkedHashMap<>();
         for (PartitionRuntime runtime : runtimes) {
-            asked.put(runtime, runtime.checkpoint());
+            asked.put(runtime, runtime.storage().checkpoint());
         }
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
                 .thenRunAsync(
@@ -110,7 +110,7 @@ final class HostCheckpoints {
         asked.forEach((runtime, point) -> points.put(runtime.topicPartition(), point.join()));
         try {
             directory.checkpoint(points);
-            asked.forEach((runtime, point) -> runtime.checkpointed(point.join()));
+            asked.forEach((runtime, point) -> runtime.storage().checkpointed(point.join()));
             isCheckpointWaiting = false;
             done.complete(null);
         } catch (IOException failed) {

@@ -5,6 +5,8 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.LoopSweep;
 import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.life.LifeEffect;
+import io.lograft.broker.host.life.ReplicaLife;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
@@ -282,7 +284,7 @@ public final class ReplicaHost {
         requireOpen();
         releasing.remove(stopped);
         try {
-            LogDirectory.Checkpoint point = stopped.closeLog();
+            LogDirectory.Checkpoint point = stopped.storage().closeLog();
             directory.checkpoint(Map.of(stopped.topicPartition(), point));
             return point;
         } catch (IOException failed) {
@@ -417,7 +419,8 @@ public final class ReplicaHost {
         List<CompletableFuture<Void>> stops = new ArrayList<>(List.of(purger.end()));
         for (PartitionRuntime runtime : withOpenLogs()) {
             stops.add(takeOut(runtime));
-            closings.add(() -> points.put(runtime.topicPartition(), runtime.closeLog()));
+            closings.add(
+                    () -> points.put(runtime.topicPartition(), runtime.storage().closeLog()));
         }
         return CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
                 .thenCompose(stopped -> LogRounds.run(round("closed"), closings, FileWork.Step::run));

@@ -98,8 +98,8 @@ final class ReplicaMove {
                             + "; try again in some minutes"));
             return;
         }
-        runtime.holdFiles(true);
-        FileWork.then(runtime.state(), means.loop(), this::copy, failed -> cancel(refusal(failed)));
+        runtime.storage().holdFiles(true);
+        FileWork.then(runtime.storage().state(), means.loop(), this::copy, failed -> cancel(refusal(failed)));
     }
 
     /** Step 1. */
@@ -205,7 +205,7 @@ final class ReplicaMove {
 
     private void cancel(CommandReply reason) {
         LOG.warn("{} stays in {}: {}", move.name(), move.from().storage(), reason.message());
-        runtime.holdFiles(false);
+        runtime.storage().holdFiles(false);
         means.thread().execute(() -> {
             try {
                 new FutureReplicas(filesOf(move.to()))

@@ -93,7 +93,7 @@ public final class LocalReplicas {
         Optional<PartitionRuntime> replica = partitions.find(id);
         if (replica.isEmpty()) {
             known.complete(new KnownProducers(leaderships.absence(id).code(), List.of()));
-        } else if (!replica.get().producers(statuses -> known.complete(listed(statuses)))) {
+        } else if (!replica.get().queries().producers(statuses -> known.complete(listed(statuses)))) {
             known.complete(new KnownProducers(ErrorCode.BUSY, List.of()));
         }
         return known;

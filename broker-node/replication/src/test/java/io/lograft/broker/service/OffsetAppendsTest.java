@@ -58,7 +58,7 @@ class OffsetAppendsTest {
     private long logEnd() {
         PartitionRuntime partition = broker.registry().find(FuzzedBroker.LED).orElseThrow();
         List<Long> ends = new ArrayList<>();
-        partition.endOfEpoch(FuzzedBroker.LEADER_EPOCH, ends::add);
+        partition.queries().endOfEpoch(FuzzedBroker.LEADER_EPOCH, ends::add);
         broker.settle();
         return ends.getFirst();
     }

@@ -7,6 +7,7 @@ import io.lograft.broker.log.compact.KeyHasher;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReplicaStorage;
 import io.lograft.broker.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -75,8 +76,9 @@ final class SimCompactor {
         }
 
         /** Runs a step on the partition's loop. The next step follows a little later if it returns true. */
-        private void step(PartitionRuntime.LogWork<Boolean> work, Runnable next) {
+        private void step(ReplicaStorage.LogWork<Boolean> work, Runnable next) {
             partition
+                    .storage()
                     .withLog(work)
                     .whenComplete((continues, failure) -> world.after(
                             world.between(0, 150), Boolean.TRUE.equals(continues) ? next : SimCompactor.this::begin));
@@ -86,7 +88,7 @@ final class SimCompactor {
             boolean ignoresCommits = cluster.mutation() == Mutation.COMPACTED_ABOVE_HIGH_WATERMARK;
             Optional<CompactionPolicy.Plan> due = log.compactionPlan(
                             ignoresCommits ? log.logEndOffset() : highWatermark, wallMs())
-                    .filter(plan -> plan.isDue() && !partition.areFilesHeld());
+                    .filter(plan -> plan.isDue() && !partition.storage().areFilesHeld());
             if (due.isEmpty()) {
                 return false;
             }
@@ -135,7 +137,7 @@ final class SimCompactor {
 
         @Override
         public void takeRoom(int bytes) throws IOException {
-            if (!partition.diskRoom().takeForCompaction(bytes)) {
+            if (!partition.storage().diskRoom().takeForCompaction(bytes)) {
                 throw new DiskFullException("no room in the reserve", null);
             }
         }
@@ -143,7 +145,7 @@ final class SimCompactor {
         @Override
         public boolean replace(Compaction.Replacement replacement) throws IOException {
             try {
-                return !partition.areFilesHeld() && partition.log().replace(replacement, wallMs());
+                return !partition.storage().areFilesHeld() && partition.log().replace(replacement, wallMs());
             } catch (IOException failed) {
                 failedSwap = failed;
                 throw failed;

@@ -289,6 +289,7 @@ final class TransactionCoordinationTest {
         PartitionId restored = new PartitionId(cluster.createTopic("orders", 1), 0);
         ByteBuffer batch = batch(new ProducerEpoch(TransactionalProducerIds.of(15, 7), (short) 0), 0, true);
         cluster.await(cluster.replica(restored)
+                .storage()
                 .withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
         cluster.restartAll();
 
@@ -318,8 +319,9 @@ final class TransactionCoordinationTest {
         start();
         PartitionId first = partitions.getFirst();
         ByteBuffer batch = batch(producer, 0, true);
-        cluster.await(
-                cluster.replica(first).withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
+        cluster.await(cluster.replica(first)
+                .storage()
+                .withLog((log, highWatermark) -> log.appendAsLeader(batch, 0, cluster.wallMs())));
         // Any transaction makes the leader look at the open ones.
         ProducerEpoch other = granted(coordinator.init("other", TIMEOUT_MS, Optional.empty()));
         cluster.await(write(first, batch(other, 0, true), sent -> sent.inTransaction("other", V2)));

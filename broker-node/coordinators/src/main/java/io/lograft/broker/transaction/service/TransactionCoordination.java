@@ -179,6 +179,7 @@ public final class TransactionCoordination {
                             : unavailable());
         }
         return leader.get()
+                .queries()
                 .openTransactions()
                 .thenCompose(open -> open.stream()
                         .filter(status -> status.producerId() == producer.producerId())
@@ -211,7 +212,7 @@ public final class TransactionCoordination {
     public CompletableFuture<List<OpenInPartition>> openTransactions(PartitionId partition) {
         return partitions
                 .find(partition)
-                .map(PartitionRuntime::openTransactions)
+                .map(replica -> replica.queries().openTransactions())
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
                 .thenCompose(open -> {
                     List<CompletableFuture<OpenInPartition>> named = open.stream()

@@ -247,10 +247,10 @@ final class LeaderOffsetsTest {
         PartitionRuntime runtime = registry.find(ORDERS).orElseThrow();
         BareHost.stop(host, ORDERS);
         CompletableFuture<FetchVerdict> end = new CompletableFuture<>();
-        assertThat(runtime.judgeEnd(-1, end::complete)).isTrue();
+        assertThat(runtime.queries().judgeEnd(-1, end::complete)).isTrue();
         assertThat(end.get(20, TimeUnit.SECONDS)).isInstanceOf(FetchVerdict.Refused.class);
         CompletableFuture<FetchVerdict> fetch = new CompletableFuture<>();
-        assertThat(runtime.judgeFetch(0, -1, -1, fetch::complete)).isTrue();
+        assertThat(runtime.queries().judgeFetch(0, -1, -1, fetch::complete)).isTrue();
         assertThat(((FetchVerdict.Refused) fetch.get(20, TimeUnit.SECONDS)).code())
                 .isEqualTo(ErrorCode.NOT_LEADER);
     }

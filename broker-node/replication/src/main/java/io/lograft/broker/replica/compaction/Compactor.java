@@ -133,7 +133,7 @@ public final class Compactor implements AutoCloseable {
             if (plan.isDue()
                     && isFirst
                     && !isSetAside(candidate.partition())
-                    && !candidate.partition().areFilesHeld()) {
+                    && !candidate.partition().storage().areFilesHeld()) {
                 most = candidate;
             }
         }
@@ -150,7 +150,8 @@ public final class Compactor implements AutoCloseable {
         long agesAtMs = agesAtMs(clock.wallMs(), isClockSound.getAsBoolean());
         for (PartitionRuntime partition : registry.all()) {
             asked.put(
-                    partition, partition.withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
+                    partition,
+                    partition.storage().withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
         }
         List<Candidate> candidates = new ArrayList<>();
         for (Map.Entry<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> entry : asked.entrySet()) {
@@ -226,8 +227,9 @@ public final class Compactor implements AutoCloseable {
         KeyHasher hasher = new KeyHasher(random.nextLong(), random.nextLong());
         Compaction.Means means =
                 new Compaction.Means(settings.mapBytesMax(), settings.bufferBytes(), host(partition), hasher);
-        Optional<Compaction> begun = answered(partition.withLog(
-                (log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs(wallMs, isSound))
+        Optional<Compaction> begun = answered(partition
+                .storage()
+                .withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs(wallMs, isSound))
                         .filter(plan -> plan.end() > plan.dirtyFrom() || plan.isDue())
                         .map(plan -> log.beginCompaction(plan, wallMs, means))
                         .orElse(null)));
@@ -241,7 +243,7 @@ public final class Compactor implements AutoCloseable {
         if (!result.isDone()) {
             return -1;
         }
-        boolean isNoted = answered(partition.withLog((log, highWatermark) -> {
+        boolean isNoted = answered(partition.storage().withLog((log, highWatermark) -> {
                     log.compacted(result);
                     return true;
                 }))
@@ -292,8 +294,11 @@ public final class Compactor implements AutoCloseable {
             @Override
             public boolean replace(Compaction.Replacement replacement) throws IOException {
                 try {
-                    return answered(partition.withLog((log, highWatermark) ->
-                                    !partition.areFilesHeld() && log.replace(replacement, clock.wallMs())))
+                    return answered(partition
+                                    .storage()
+                                    .withLog((log, highWatermark) ->
+                                            !partition.storage().areFilesHeld()
+                                                    && log.replace(replacement, clock.wallMs())))
                             .orElse(false);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
@@ -306,7 +311,7 @@ public final class Compactor implements AutoCloseable {
     /** The segments that this run has replaced count as free only after the disk's next measurement. */
     private void awaitRoom(PartitionRuntime partition, int bytes) throws DiskFullException, InterruptedException {
         long untilMs = clock.nowMs() + ROOM_WAIT_MS;
-        while (!partition.diskRoom().takeForCompaction(bytes)) {
+        while (!partition.storage().diskRoom().takeForCompaction(bytes)) {
             if (clock.nowMs() >= untilMs || isStopped(TimeUnit.MILLISECONDS.toNanos(LOOP_LOOK_MS))) {
                 throw new DiskFullException("the disk is full, and the records that stay do not fit its reserve", null);
             }

@@ -1,17 +1,12 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
-import io.lograft.broker.log.io.DiskFullException;
-import io.lograft.broker.log.state.ProducerStates;
-import io.lograft.broker.log.state.ProducerStatus;
 import io.lograft.broker.metrics.Traffic;
 import io.lograft.broker.participant.TransactionDecision;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.participant.TransactionalWrite;
-import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ProduceOutcome;
@@ -32,13 +27,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs one replica on its loop, and is the way to it for all other threads. {@link LogEffects}, {@link PeerEffects} and
- * {@link OpenRequests} execute its effects. Owned by: partition loop, but for the methods that say "any thread".
+ * {@link OpenRequests} execute its effects, {@link ReplicaQueries} answers questions, and {@link ReplicaStorage} looks
+ * after its files. Owned by: partition loop, but for the methods that say "any thread".
  */
 public final class PartitionRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRuntime.class);
@@ -54,9 +49,11 @@ public final class PartitionRuntime {
     private final PeerEffects peerEffects;
     private final TransactionEffects transactionEffects;
     private final FlushDriver flushes;
-    private final SegmentDeleter deleter;
     private final RetentionCheck retention;
     private final RemotePart remote;
+    private final ReplicaStorage storage;
+    private final ReplicaQueries queries;
+    private final ReplicaTimer timer;
     private final BrokerId broker;
     private final FollowerReaders followerReaders;
     private final Traffic traffic = new Traffic();
@@ -67,15 +64,9 @@ public final class PartitionRuntime {
     private volatile ReadView view = ReadView.NOTHING;
     private volatile ProduceCheck produceCheck;
     private volatile boolean isStopped;
-    private volatile boolean areFilesHeld;
     private volatile boolean hasFailed;
     private boolean isTouched;
     private boolean hasViewChanged;
-    private long tickDueMs = Long.MAX_VALUE;
-    /** Null before the first one. */
-    private EventLoop.Timer tick;
-    /** The checkpoint that is on disk; null as long as none of this replica is. */
-    private LogDirectory.Checkpoint recorded;
 
     /** A pure replica with the log that it decides about. */
     public record Core(
@@ -95,12 +86,14 @@ public final class PartitionRuntime {
         followerReaders = new FollowerReaders(context);
         requests = new OpenRequests(context);
         flushes = new FlushDriver(context);
-        deleter = new SegmentDeleter(context);
         logEffects = new LogEffects(context, internalTopic, requests, flushes, traffic);
         peerEffects = new PeerEffects(context);
         transactionEffects = new TransactionEffects(context, requests, this::deliver);
         remote = new RemotePart(context, replica, requests, flushes);
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
+        storage = new ReplicaStorage(context, replica, flushes, retention);
+        queries = new ReplicaQueries(context, replica, this::isStopped);
+        timer = new ReplicaTimer(context, replica);
     }
 
     public PartitionId id() {
@@ -167,6 +160,11 @@ public final class PartitionRuntime {
         watchers.add(watcher);
     }
 
+    /** Undoes {@link #watch}. Any thread. */
+    public void unwatch(Runnable watcher) {
+        watchers.remove(watcher);
+    }
+
     /** Has the watchers run although the view is the same. Any thread. */
     public void wakeWatchers() {
         context.loop().execute(() -> watchers.forEach(Runnable::run));
@@ -177,9 +175,14 @@ public final class PartitionRuntime {
         return remote;
     }
 
-    /** Undoes {@link #watch}. Any thread. */
-    public void unwatch(Runnable watcher) {
-        watchers.remove(watcher);
+    /** The upkeep of the replica's files. Any thread. */
+    public ReplicaStorage storage() {
+        return storage;
+    }
+
+    /** The questions that the replica answers on its loop. Any thread. */
+    public ReplicaQueries queries() {
+        return queries;
     }
 
     /** Takes up what the metadata want now, from the next event on. Any thread. */
@@ -285,67 +288,6 @@ public final class PartitionRuntime {
         return reply;
     }
 
-    /** The producers that have an open transaction at the log end, the oldest first. Any thread. */
-    public CompletableFuture<List<ProducerStatus>> openTransactions() {
-        return CompletableFuture.supplyAsync(() -> isStopped ? List.of() : log.openTransactions(), context.loop());
-    }
-
-    /** Asks what a fetch may get; the answer comes on the loop. Any thread; false as for {@link #produce}. */
-    public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
-        return context.loop()
-                .tryExecute(() -> answer.accept(
-                        isStopped
-                                ? gone()
-                                : withStableOffset(replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch))));
-    }
-
-    /** Asks what a question for the end of the log gets; as {@link #judgeFetch}. */
-    public boolean judgeEnd(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
-        return context.loop()
-                .tryExecute(() ->
-                        answer.accept(isStopped ? gone() : withStableOffset(replica.judgeEnd(clientLeaderEpoch))));
-    }
-
-    /** Asks for {@link PartitionReplica#judgeLeadership}; as {@link #judgeFetch}. */
-    public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
-        return context.loop()
-                .tryExecute(() -> answer.accept(
-                        isStopped ? gone() : withStableOffset(replica.judgeLeadership(clientLeaderEpoch))));
-    }
-
-    private FetchVerdict withStableOffset(FetchVerdict verdict) {
-        return verdict instanceof FetchVerdict.Committed bounds
-                ? new FetchVerdict.Committed(
-                        bounds.highWatermark(),
-                        bounds.logStartOffset(),
-                        bounds.leaderEpoch(),
-                        log.lastStableOffset(bounds.highWatermark()))
-                : verdict;
-    }
-
-    /** Asks for the producers that the log knows; as {@link #judgeFetch}. */
-    public boolean producers(Consumer<List<ProducerStatus>> answer) {
-        return context.loop().tryExecute(() -> answer.accept(log.producers()));
-    }
-
-    /** Tells, on the loop, the last batch of the first of these producers that is known; false if the loop is busy. */
-    public boolean lastOf(List<Long> producerIds, Consumer<Optional<ProducerStates.Entry>> answer) {
-        return context.loop()
-                .tryExecute(() -> answer.accept(producerIds.stream()
-                        .flatMap(id -> log.lastOf(id).stream())
-                        .findFirst()));
-    }
-
-    /** Asks for {@link PartitionReplica#endOfEpoch}; as {@link #judgeFetch}. */
-    public boolean endOfEpoch(int leaderEpoch, LongConsumer answer) {
-        return context.loop().tryExecute(() -> answer.accept(replica.endOfEpoch(leaderEpoch)));
-    }
-
-    private FetchVerdict gone() {
-        return new FetchVerdict.Refused(
-                ErrorCode.NOT_LEADER, name + " is no longer here", Optional.empty(), -1, -1, -1, -1);
-    }
-
     // ---- a turn: all events of one batch of the loop
 
     private void on(ReplicaEvent event) {
@@ -393,7 +335,7 @@ public final class PartitionRuntime {
         isTouched = false;
         flushes.startIfNeeded();
         publish();
-        scheduleTick();
+        timer.update();
     }
 
     private void publish() {
@@ -425,29 +367,6 @@ public final class PartitionRuntime {
         return replica.servesAsFollower() ? ReadView.Role.FOLLOWER : ReadView.Role.NONE;
     }
 
-    private void scheduleTick() {
-        long dueMs = replica.nextDeadlineMs();
-        if (dueMs < tickDueMs) {
-            tickDueMs = dueMs;
-            if (tick != null) {
-                tick.cancel();
-            }
-            tick = context.loop().schedule(dueMs - context.loop().clock().nowMs(), this::tick);
-        }
-    }
-
-    private void tick() {
-        if (isStopped) {
-            return;
-        }
-        tickDueMs = Long.MAX_VALUE;
-        if (replica.nextDeadlineMs() <= context.loop().clock().nowMs()) {
-            on(ReplicaEvent.Tick.INSTANCE);
-        } else {
-            scheduleTick();
-        }
-    }
-
     // ---- for the replica's host
 
     /** Makes the replica refuse all further work, as its log is damaged; completes then. Any thread. */
@@ -468,34 +387,20 @@ public final class PartitionRuntime {
         }
         isStopped = true;
         driver.stop();
+        timer.stop();
         context.ports().leaders().forget(id());
         view = ReadView.NOTHING;
         requests.stop();
         remote.stop();
         watchers.forEach(Runnable::run);
         LOG.info("{} stopped here", name);
-        flushes.stop(() -> deleter.stop(() -> idle.complete(null)));
+        storage.stop(() -> idle.complete(null));
     }
 
-    /** Applies retention, expires producers and rolls an old segment. Loop only. */
+    /** Does the work on the log that depends on time alone, about once a second. Loop only. */
     public void tickLog() {
-        try {
-            remote.tick();
-            retention.tick(replica, log);
-            if (retention.isClockSound()) {
-                log.expireProducers(context.loop().clock().wallMs());
-            }
-            if (log.tick(context.loop().clock().wallMs())) {
-                flushes.want();
-                flushes.startIfNeeded();
-            }
-        } catch (DiskFullException full) {
-            // The segment stays as it is, however old, until the next tick finds room for another.
-            LOG.debug("{}: no room for a new segment: {}", name, full.getMessage());
-        } catch (IOException failed) {
-            context.storageFailed(failed);
-        }
-        deleter.deleteDiscarded();
+        remote.tick();
+        storage.tick();
     }
 
     /** A reader could not read; what a damaged log means for the replica is seen to. Any thread. */
@@ -503,96 +408,6 @@ public final class PartitionRuntime {
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
             context.report(failed);
         }
-    }
-
-    /**
-     * The next checkpoint; null where nothing has changed since the last time, or the replica has stopped. Any thread.
-     */
-    public CompletableFuture<LogDirectory.Checkpoint> checkpoint() {
-        CompletableFuture<LogDirectory.Checkpoint> point = new CompletableFuture<>();
-        context.loop().execute(() -> point.complete(isStopped ? null : changedCheckpoint()));
-        return point;
-    }
-
-    /** How it is now; null for a replica that has stopped. Any thread. */
-    public CompletableFuture<LogDirectory.Checkpoint> state() {
-        CompletableFuture<LogDirectory.Checkpoint> point = new CompletableFuture<>();
-        context.loop().execute(() -> point.complete(isStopped ? null : checkpointNow()));
-        return point;
-    }
-
-    private LogDirectory.Checkpoint changedCheckpoint() {
-        LogDirectory.Checkpoint now = checkpointNow();
-        return now.equals(recorded) ? null : now;
-    }
-
-    private LogDirectory.Checkpoint checkpointNow() {
-        long highWatermark = Math.min(replica.highWatermark(), log.flushedOffset());
-        return new LogDirectory.Checkpoint(log.recoveryPoint(), highWatermark, log.logStartOffset());
-    }
-
-    /** The checkpoint is on disk. Any thread. */
-    public void checkpointed(LogDirectory.Checkpoint point) {
-        context.loop().execute(() -> {
-            if (isStopped) {
-                return;
-            }
-            recorded = point;
-            try {
-                long before = log.recordedLogStart();
-                log.recorded(point.recoveryPoint(), point.logStartOffset());
-                if (log.recordedLogStart() != before) {
-                    on(ReplicaEvent.LogStartRecorded.INSTANCE);
-                }
-            } catch (IOException failed) {
-                context.storageFailed(failed);
-            }
-        });
-    }
-
-    /** Something to be done with the log on the partition's loop. */
-    public interface LogWork<T> {
-        T on(PartitionLog log, long highWatermark) throws IOException;
-    }
-
-    /**
-     * Has something done with the log, for a thread that waits for it; null for a replica that has stopped. Any thread.
-     */
-    public <T> CompletableFuture<T> withLog(LogWork<T> work) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        context.loop().execute(() -> {
-            try {
-                done.complete(isStopped ? null : work.on(log, replica.highWatermark()));
-            } catch (DiskFullException full) {
-                done.completeExceptionally(full);
-            } catch (IOException failed) {
-                context.storageFailed(failed);
-                done.completeExceptionally(failed);
-            }
-        });
-        return done;
-    }
-
-    /** Nothing may take the place of the log's files while they are copied, or may again. Any thread. */
-    public CompletableFuture<Void> holdFiles(boolean held) {
-        return CompletableFuture.runAsync(() -> areFilesHeld = held, context.loop());
-    }
-
-    /** True while {@link #holdFiles} says so. Any thread. */
-    public boolean areFilesHeld() {
-        return areFilesHeld;
-    }
-
-    /** The free space of the replica's disk. Any thread. */
-    public DiskRoom diskRoom() {
-        return context.ports().room();
-    }
-
-    /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */
-    public LogDirectory.Checkpoint closeLog() throws IOException {
-        flushes.rethrowFailure();
-        log.closeCleanly();
-        return checkpointNow();
     }
 
     public boolean isStopped() {

@@ -22,7 +22,7 @@ final class EpochEnds {
             return CompletableFuture.completedFuture(Found.nothing(committed.leaderEpoch()));
         }
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();
-        boolean isAsked = partition.endOfEpoch(leaderEpoch, end -> {
+        boolean isAsked = partition.queries().endOfEpoch(leaderEpoch, end -> {
             int last = partition.log().epochAt(end - 1);
             int ended = last < 0 || leaderEpoch == committed.leaderEpoch() ? leaderEpoch : last;
             told.complete(new Found(end, OffsetFinding.NONE, committed.leaderEpoch(), ended, 0, 0));

@@ -59,8 +59,8 @@ public final class LeaderOffsets {
         PartitionRuntime partition = led.get();
         int epoch = question.clientLeaderEpoch();
         Isolation isolation = question.isolation();
-        Judge ofLeadership = answer -> partition.judgeLeadership(epoch, answer);
-        Judge ofEnd = answer -> partition.judgeEnd(epoch, answer);
+        Judge ofLeadership = answer -> partition.queries().judgeLeadership(epoch, answer);
+        Judge ofEnd = answer -> partition.queries().judgeEnd(epoch, answer);
         return switch (question.position()) {
             case OffsetQuestion.Position.Earliest earliest ->
                 judged(partition, ofLeadership)
@@ -122,16 +122,19 @@ public final class LeaderOffsets {
                 end -> partition.log().offsetForTime(timestampMs, end)));
         Function<FetchVerdict, CompletableFuture<OffsetFinding>> search =
                 verdict -> orOlder(local.apply(verdict), partition, found -> remote.firstFrom(partition, timestampMs));
-        return judged(partition, answer -> partition.judgeEnd(epoch, answer)).thenCompose(verdict -> {
-            if (verdict instanceof FetchVerdict.Refused refused && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
-                return judged(partition, answer -> partition.judgeLeadership(epoch, answer))
-                        .thenComposeAsync(search, readers)
-                        .thenApply(finding -> finding instanceof Found found && found.offset() == OffsetFinding.NONE
-                                ? Refused.of(refused)
-                                : finding);
-            }
-            return CompletableFuture.completedFuture(verdict).thenComposeAsync(search, readers);
-        });
+        return judged(partition, answer -> partition.queries().judgeEnd(epoch, answer))
+                .thenCompose(verdict -> {
+                    if (verdict instanceof FetchVerdict.Refused refused
+                            && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
+                        return judged(partition, answer -> partition.queries().judgeLeadership(epoch, answer))
+                                .thenComposeAsync(search, readers)
+                                .thenApply(finding ->
+                                        finding instanceof Found found && found.offset() == OffsetFinding.NONE
+                                                ? Refused.of(refused)
+                                                : finding);
+                    }
+                    return CompletableFuture.completedFuture(verdict).thenComposeAsync(search, readers);
+                });
     }
 
     /** Remote storage is searched last, so that it has the records which have left the disk in the meantime. */

@@ -27,7 +27,8 @@ final class ProducerEnds {
                 .map(user -> List.of(NamedProducerId.ofUser(user, idOfName), idOfName))
                 .orElse(List.of(idOfName));
         CompletableFuture<OffsetFinding> told = new CompletableFuture<>();
-        boolean isAsked = partition.lastOf(ids, last -> told.complete(finding(name, partition, committed, last)));
+        boolean isAsked =
+                partition.queries().lastOf(ids, last -> told.complete(finding(name, partition, committed, last)));
         if (!isAsked) {
             told.complete(Refused.of(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }

@@ -92,8 +92,9 @@ public final class ReadJudge {
 
     private static CompletableFuture<FetchVerdict> askOnItsLoop(PartitionRuntime partition, Place place) {
         CompletableFuture<FetchVerdict> verdict = new CompletableFuture<>();
-        boolean isAsked = partition.judgeFetch(
-                place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch(), verdict::complete);
+        boolean isAsked = partition
+                .queries()
+                .judgeFetch(place.offset(), place.clientLeaderEpoch(), place.lastReadEpoch(), verdict::complete);
         if (!isAsked) {
             verdict.complete(refused(ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded"));
         }

@@ -1,0 +1,45 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.state.AbortIndex;
+import java.io.IOException;
+
+/** The readers' view of a segment at one moment. */
+record SegmentView(
+        long baseOffset,
+        long nextOffset,
+        LogFile log,
+        int sizeBytes,
+        IndexFile.View offsets,
+        IndexFile.View times,
+        long maxTimestampMs,
+        long firstAppendMs,
+        AbortIndex aborts) {
+
+    /** A scanner that stands on the batch that holds the offset, which lies in the segment. */
+    BatchScanner seek(long offset) throws IOException {
+        return near(offset).seek(offset);
+    }
+
+    /** Where the last batch that lies wholly below the offset ends. */
+    long endBelow(long offset) throws IOException {
+        return near(offset - 1).endBelow(offset);
+    }
+
+    /**
+     * A scanner at or before the batch that holds the offset. An index entry that leads astray costs a scan from
+     * the segment's start, nothing else.
+     */
+    private BatchScanner near(long offset) throws IOException {
+        int entry = offsets.floor(offset - baseOffset);
+        if (entry >= 0) {
+            int position = offsets.value(entry);
+            long lastOffset = baseOffset + offsets.key(entry);
+            BatchScanner scanner = new BatchScanner(log, Math.max(position, 0), sizeBytes, -1);
+            if (position >= 0 && scanner.nextHeader() && scanner.header().lastOffset() == lastOffset) {
+                return scanner;
+            }
+        }
+        return new BatchScanner(log, 0, sizeBytes, baseOffset);
+    }
+}
