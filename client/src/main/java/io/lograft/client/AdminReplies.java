@@ -219,9 +219,9 @@ final class AdminReplies {
     }
 
     /** The failure of the first topic, null where it has none. */
-    static io.lograft.client.core.Failure refusal(List<TopicResult> results) {
+    static io.lograft.model.Failure refusal(List<TopicResult> results) {
         if (results.isEmpty()) {
-            return new io.lograft.client.core.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
+            return new io.lograft.model.Failure(ErrorCode.INTERNAL, "the broker sent an empty response");
         }
         return results.get(0).hasFailure() ? WireFailures.read(results.get(0).getFailure()) : null;
     }
@@ -246,7 +246,7 @@ final class AdminReplies {
     }
 
     /** The first failure, null where there is none. */
-    static io.lograft.client.core.Failure refusal(DeleteRecordsResponse reply) {
+    static io.lograft.model.Failure refusal(DeleteRecordsResponse reply) {
         for (RecordDeletionResult result : reply.getResultsList()) {
             if (result.hasFailure()) {
                 return WireFailures.read(result.getFailure());

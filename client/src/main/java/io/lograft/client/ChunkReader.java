@@ -1,8 +1,8 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.FetchedChunk;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;

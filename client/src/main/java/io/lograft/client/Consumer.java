@@ -1,11 +1,11 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.group.TopicSelection;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;

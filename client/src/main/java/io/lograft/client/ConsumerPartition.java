@@ -1,10 +1,10 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.client.core.fetch.ReaderEvent;
 import io.lograft.client.transport.ConsumerRuntime;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.lograft.client;
 
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.produce.TransactionProgress;
+import io.lograft.model.Backoff;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
@@ -110,7 +110,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
                     records.size(),
                     e.getMessage());
             rewind(records);
-            pause(RetryPolicy.REQUESTS.delayMs(abortsBefore + 1));
+            pause(Backoff.REQUESTS.delayMs(abortsBefore + 1));
             return false;
         }
     }
@@ -125,7 +125,7 @@ public final class ExactlyOnceStage implements AutoCloseable {
                     throw e;
                 }
                 LOG.warn("the transaction coordinator does not answer: {}", e.getMessage());
-                pause(RetryPolicy.REQUESTS.maxMs());
+                pause(Backoff.REQUESTS.maxMs());
             }
         }
     }

@@ -1,7 +1,6 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.GroupStep;
@@ -14,6 +13,7 @@ import io.lograft.client.transport.ClientObserver.RebalanceKind;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.GroupRuntime;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.Collection;

@@ -1,10 +1,10 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.RecordOutcome;
 import io.lograft.client.transport.SendCounts;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Failure;
 import io.lograft.record.NamedProducerId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

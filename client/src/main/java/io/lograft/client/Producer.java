@@ -1,7 +1,6 @@
 package io.lograft.client;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.NamedStops;
 import io.lograft.client.core.produce.SenderConfig;
 import io.lograft.client.transport.Calls;
@@ -13,6 +12,7 @@ import io.lograft.client.transport.Session;
 import io.lograft.client.transport.TopicLanes;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.NamedProducerId;

@@ -1,9 +1,9 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.ConsumerRuntime;
 import io.lograft.client.transport.FetchedChunk;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.RecordOutcome;
 import io.lograft.client.transport.SendCounts;
+import io.lograft.model.Failure;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.TransactionProgress;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 
 /**
  * A call of a {@link TransactionalProducer} failed. {@link #remedy} says what to do next. The transaction is not

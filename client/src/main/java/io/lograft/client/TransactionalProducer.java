@@ -1,6 +1,5 @@
 package io.lograft.client;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.produce.ProducerIdentity;
@@ -9,6 +8,7 @@ import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.CoordinatorCalls;
 import io.lograft.client.transport.group.TransactionCalls;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;

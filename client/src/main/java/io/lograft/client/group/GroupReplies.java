@@ -1,10 +1,10 @@
 package io.lograft.client.group;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.model.AddressText;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.BrokerEndpoint;

@@ -3,8 +3,6 @@ package io.lograft.client.queue;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.LograftException;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.queue.WorkerEffect;
 import io.lograft.client.core.queue.WorkerVerdict;
 import io.lograft.client.transport.Calls;
@@ -12,7 +10,9 @@ import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.client.transport.queue.QueueWire;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommandQueueRequest;
@@ -243,7 +243,7 @@ final class QueueCalls {
 
     /** False if there is no time for another attempt, or the client is closed. */
     private boolean pause(int failures, long deadlineMs) {
-        long delayMs = RetryPolicy.REQUESTS.delayMs(failures);
+        long delayMs = Backoff.REQUESTS.delayMs(failures);
         if (ClientLoop.nowMs() + delayMs >= deadlineMs) {
             return false;
         }

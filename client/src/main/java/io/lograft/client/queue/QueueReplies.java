@@ -1,7 +1,7 @@
 package io.lograft.client.queue;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.WireFailures;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeQueueResponse;
 import io.lograft.proto.v1.QueuePartitionReport;

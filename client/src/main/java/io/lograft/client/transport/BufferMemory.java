@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

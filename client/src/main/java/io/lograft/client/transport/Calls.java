@@ -5,10 +5,10 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.DescribeClusterResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
@@ -206,7 +206,7 @@ public final class Calls {
 
         private void onFailure(ServerAddress address, Failure failure, int candidateCount) {
             mayBeDone |= failure.code() == ErrorCode.REQUEST_TIMED_OUT || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
-            long delayMs = count % candidateCount != 0 ? 0 : RetryPolicy.REQUESTS.delayMs(count / candidateCount + 2);
+            long delayMs = count % candidateCount != 0 ? 0 : Backoff.REQUESTS.delayMs(count / candidateCount + 2);
             lastCause = failure.after(lastCause);
             if (!policy.mayPass().test(failure.code())) {
                 done.accept(Reply.failed(failure));

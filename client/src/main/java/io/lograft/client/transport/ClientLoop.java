@@ -1,9 +1,9 @@
 package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;

@@ -1,13 +1,13 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.FetchCredit;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.PartitionFetcher;
 import io.lograft.client.core.fetch.ReaderEffect;
 import io.lograft.client.core.fetch.ReaderEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;

@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 

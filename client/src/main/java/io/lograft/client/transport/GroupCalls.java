@@ -1,9 +1,9 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.FindCoordinatorRequest;
 import io.lograft.proto.v1.FindCoordinatorResponse;
 import io.lograft.proto.v1.GroupServiceGrpc;
@@ -109,7 +109,7 @@ public final class GroupCalls {
 
         private void onReply(Calls.Reply<R> reply) {
             Failure failure = failure(question, reply);
-            long delayMs = RetryPolicy.REQUESTS.delayMs(++failures);
+            long delayMs = Backoff.REQUESTS.delayMs(++failures);
             if (failure == null) {
                 done.complete(reply);
             } else if (!mayPass(failure.code()) || ClientLoop.nowMs() + delayMs >= deadlineMs) {
@@ -179,7 +179,7 @@ public final class GroupCalls {
             if (--pending > 0) {
                 return;
             }
-            long delayMs = RetryPolicy.REQUESTS.delayMs(++failures);
+            long delayMs = Backoff.REQUESTS.delayMs(++failures);
             if (lastFailure == null) {
                 done.complete(new Calls.Reply<>(answers, null));
             } else if (!mayPass(lastFailure.code()) || ClientLoop.nowMs() + delayMs >= deadlineMs) {

@@ -1,8 +1,8 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.produce.ProducerIdentity;
+import io.lograft.model.Backoff;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.AllocateProducerIdRequest;
 import io.lograft.proto.v1.AllocateProducerIdResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
@@ -77,7 +77,7 @@ final class IdentityPool {
             if (reply.failure().code().isDenial()) {
                 List.copyOf(waiting).forEach(lane -> denied.accept(lane, reply.failure()));
             }
-            loop.schedule(this::allocate, reply.failure().code().isRetriable() ? 0 : RetryPolicy.REQUESTS.maxMs());
+            loop.schedule(this::allocate, reply.failure().code().isRetriable() ? 0 : Backoff.REQUESTS.maxMs());
             return;
         }
         AllocateProducerIdResponse answer = reply.answer();

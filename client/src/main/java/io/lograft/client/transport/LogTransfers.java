@@ -2,8 +2,8 @@ package io.lograft.client.transport;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AppendAtOffsetRequest;
 import io.lograft.proto.v1.AppendAtOffsetResponse;

@@ -5,12 +5,12 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Status;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.MetadataCache;
 import io.lograft.client.core.MetadataDeadline;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.DescribeClusterRequest;
 import io.lograft.proto.v1.LeaderHint;
@@ -213,7 +213,7 @@ public final class Metadata {
         outage = failures < candidateCount
                 ? null
                 : new Failure(failure.code(), ended.address + ": " + failure.message());
-        loop.schedule(this::openNext, failures < candidateCount ? 0 : RetryPolicy.REQUESTS.delayMs(failures));
+        loop.schedule(this::openNext, failures < candidateCount ? 0 : Backoff.REQUESTS.delayMs(failures));
     }
 
     private void publish() {

@@ -1,12 +1,12 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.model.Amount;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ListOffsetsRequest;
@@ -264,7 +264,7 @@ public final class OffsetLookup {
         }
 
         private void roundEnded() {
-            long delayMs = RetryPolicy.REQUESTS.delayMs(++rounds);
+            long delayMs = Backoff.REQUESTS.delayMs(++rounds);
             if (open.isEmpty() || ClientLoop.nowMs() + delayMs >= deadlineMs || isPointless()) {
                 open.keySet().forEach(partition -> failures.putIfAbsent(partition, lastFailure));
                 done.complete(new Answers(answers, failures));

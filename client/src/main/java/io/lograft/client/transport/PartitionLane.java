@@ -1,13 +1,13 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchSource;
 import io.lograft.client.core.produce.NamedStops;
 import io.lograft.client.core.produce.PartitionAccumulator;
 import io.lograft.client.core.produce.PartitionSender;
 import io.lograft.client.core.produce.ProducerBatch;
 import io.lograft.client.core.produce.RecordOutcome;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.RecordHeader;

@@ -1,7 +1,6 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.NamedStops;
 import io.lograft.client.core.produce.ProducerBatch;
@@ -9,6 +8,7 @@ import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.client.core.produce.SenderEffect;
 import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ProduceResult;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.DescribeTopicsRequest;
 import io.lograft.proto.v1.DescribeTopicsResponse;
 import io.lograft.proto.v1.MetadataServiceGrpc;

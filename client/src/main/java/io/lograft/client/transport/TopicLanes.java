@@ -1,7 +1,7 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.record.Murmur2;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lograft.client.transport;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 import io.lograft.wire.ErrorCodes;
 
 /** Reads the failures that brokers put into their answers. */

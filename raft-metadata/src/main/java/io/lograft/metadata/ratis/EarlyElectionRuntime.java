@@ -4,6 +4,7 @@ import io.lograft.metadata.ratis.EarlyElection.LogEnd;
 import io.lograft.metadata.ratis.EarlyElection.PreVote;
 import io.lograft.metadata.ratis.EarlyElection.Step;
 import io.lograft.metadata.ratis.EarlyElection.Suspicion;
+import io.lograft.model.Backoff;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EarlyElectionRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElectionRuntime.class);
-    private static final long PAUSE_MIN_MS = 5;
-    private static final long PAUSE_MAX_MS = 200;
+    private static final Backoff PAUSES = new Backoff(5, 200);
     private static final Executor THREADS =
             task -> Thread.ofPlatform().name("metadata-election").daemon(true).start(task);
 
@@ -113,7 +113,7 @@ final class EarlyElectionRuntime implements AutoCloseable {
 
     /** Probes more than once, because a process that ends may close its connections before its port. */
     private boolean awaitClosedPort(Suspicion doubt, RaftCandidacy candidacy) throws InterruptedException {
-        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, candidacy); pauseMs = pause(pauseMs)) {
+        for (long pauseMs = PAUSES.firstMs(); isCurrent(doubt, candidacy); pauseMs = pause(pauseMs)) {
             if (raft.get().voter(candidacy.leader()).filter(VoterPort::isClosed).isPresent()) {
                 synchronized (this) {
                     election.portClosed(doubt);
@@ -126,7 +126,7 @@ final class EarlyElectionRuntime implements AutoCloseable {
 
     /** Asks more than once, because the other voters may find the port closed a moment later. */
     private void canvass(Suspicion doubt, RaftCandidacy candidacy) throws IOException, InterruptedException {
-        for (long pauseMs = PAUSE_MIN_MS; isCurrent(doubt, candidacy); pauseMs = pause(pauseMs)) {
+        for (long pauseMs = PAUSES.firstMs(); isCurrent(doubt, candidacy); pauseMs = pause(pauseMs)) {
             Step step = askAll(doubt, candidacy);
             if (step == Step.STAND && candidacy.stand()) {
                 LOG.info("standing for election, as a majority of the voters has lost the controller");
@@ -185,7 +185,7 @@ final class EarlyElectionRuntime implements AutoCloseable {
     /** Sleeps, and returns the length of the next pause. */
     private static long pause(long pauseMs) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(pauseMs);
-        return Math.min(PAUSE_MAX_MS, pauseMs * 2);
+        return PAUSES.afterMs(pauseMs);
     }
 
     private static PreVote preVote(RequestVoteReplyProto reply) {

@@ -1,6 +1,5 @@
 package io.lograft.broker.app;
 
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.CleanerConfig;
@@ -136,7 +135,7 @@ public final class BrokerNode implements AutoCloseable {
                 node.compactor.start();
             }
 
-            node.kafka.keepAnnounced(node.metadataLoop, new PeerCalls(node.member.peers()::channelTo));
+            node.kafka.keepAnnounced(node.metadataLoop, node.member.peers());
             node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);
             node.keepReserves(DirectoryLayout.reserves(node.config));
             return node;

@@ -7,7 +7,6 @@ import io.lograft.broker.api.operations.DiagnosticsServiceApi;
 import io.lograft.broker.api.operations.HistoryServiceApi;
 import io.lograft.broker.api.operations.LeaderQuestions;
 import io.lograft.broker.api.operations.OperationsServiceApi;
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.logging.LoggingSettings;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.app.services.NodeServices;
@@ -33,6 +32,7 @@ import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transaction.TransactionEnding;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.SettingValue;
@@ -77,7 +77,7 @@ final class NodeInsight implements AutoCloseable {
         queues = shared.queues();
         traffic = new TopicTraffic(parts.registry(), clock.nowMs());
         worker = new Workers("operations", 1, fatal);
-        PeerCalls peers = new PeerCalls(parts.peers()::channelTo);
+        PeerCalls peers = parts.peers();
         leaders = new LeaderQuestions(
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), peers);
         service = new OperationsServiceApi(

@@ -27,8 +27,8 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
                         parts.topicCommands(),
                         parts.registry(),
                         shared.reader().source(),
-                        new GrpcMirrorPeers(shared.groups(), parts.peers()::channelTo),
-                        parts.peers()::channelTo,
+                        new GrpcMirrorPeers(shared.groups(), parts.peers()),
+                        parts.peers(),
                         source -> new KafkaSourceCluster(source, files.read(source)),
                         new MirrorContext.Settings(
                                 parts.config().topics(),

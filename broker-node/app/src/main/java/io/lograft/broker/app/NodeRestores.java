@@ -3,7 +3,6 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.LeaderQuestions;
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteConfig;
 import io.lograft.broker.app.remote.RemoteStorage;
@@ -36,9 +35,7 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
         RemoteConfig config = parts.config().remote();
         Executor writers = threads.workers("backup", BACKUP_THREADS);
         LeaderQuestions leaders = new LeaderQuestions(
-                shared.state(),
-                new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()),
-                new PeerCalls(parts.peers()::channelTo));
+                shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), parts.peers());
         Backups backups = new Backups(
                 new BackupContext(
                         parts.config().brokerId(),
@@ -68,7 +65,7 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
                 work,
                 new SecureRandom()::nextLong);
         ClusterRestore cluster = new ClusterRestore(
-                context, config.url(), new OffsetDelivery(shared.shareGroups(), parts.peers()::channelTo, context));
+                context, config.url(), new OffsetDelivery(shared.shareGroups(), parts.peers(), context));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
             loop.scheduleEvery(

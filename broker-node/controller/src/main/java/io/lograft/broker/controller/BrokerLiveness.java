@@ -3,6 +3,7 @@ package io.lograft.broker.controller;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -266,8 +267,7 @@ public final class BrokerLiveness {
         if (excess <= 0) {
             return 0;
         }
-        // 2^20 times the least delay is beyond any maximum that makes sense, and cannot overflow.
-        long delayMs = Math.min(settings.unfenceDelayMaxMs(), settings.unfenceDelayMs() << Math.min(20, excess - 1));
+        long delayMs = new Backoff(settings.unfenceDelayMs(), settings.unfenceDelayMaxMs()).delayMs(excess);
         return Math.max(0, tracked.fencedAtMs.getLast() + delayMs - nowMs);
     }
 

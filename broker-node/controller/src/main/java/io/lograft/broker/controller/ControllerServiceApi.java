@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.codec.CommandCodec;
 import io.lograft.metadata.codec.ReplyCodec;
 import io.lograft.metadata.codec.UnknownMetadataException;
@@ -29,7 +30,6 @@ import io.lograft.proto.v1.SessionRequest;
 import io.lograft.proto.v1.SessionResponse;
 import io.lograft.proto.v1.SubmitRequest;
 import io.lograft.proto.v1.SubmitResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -155,29 +155,31 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         try {
             command = decode(request.getCommand());
         } catch (UnknownMetadataException unknown) {
-            response.onError(GrpcErrors.exception(ErrorCode.UNSUPPORTED_VERSION, unknown.getMessage()));
+            Responder.refuse(response, ErrorCode.UNSUPPORTED_VERSION, unknown.getMessage());
             return;
         }
         if (!isOpenToAll(command)) {
-            response.onError(GrpcErrors.exception(
-                    ErrorCode.INVALID_REQUEST, "only its own session may ask for a broker: " + command));
+            Responder.refuse(
+                    response, ErrorCode.INVALID_REQUEST, "only its own session may ask for a broker: " + command);
             return;
         }
         int version = voting.get().image().metadataVersion();
         if (command.neededVersion() > version) {
-            response.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    response,
                     ErrorCode.UNSUPPORTED_VERSION,
                     "not all voters know this yet: the cluster's metadata version is " + version + ", needed is "
                             + command.neededVersion()
-                            + ". Once all brokers run this version: lograft metadata upgrade"));
+                            + ". Once all brokers run this version: lograft metadata upgrade");
             return;
         }
         carryOut(command, voting.get()).thenAccept(reply -> {
-            response.onNext(SubmitResponse.newBuilder()
-                    .setReply(ByteString.copyFrom(ReplyCodec.toBytes(reply)))
-                    .setIndex(voting.get().image().index())
-                    .build());
-            response.onCompleted();
+            Responder.answer(
+                    response,
+                    SubmitResponse.newBuilder()
+                            .setReply(ByteString.copyFrom(ReplyCodec.toBytes(reply)))
+                            .setIndex(voting.get().image().index())
+                            .build());
         });
     }
 
@@ -252,12 +254,14 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         }
         voting.get().barrier().whenComplete((index, failure) -> {
             if (failure != null) {
-                response.onError(GrpcErrors.exception(
-                        ErrorCode.CONTROLLER_UNAVAILABLE, "no majority confirmed an index: " + failure.getMessage()));
+                Responder.refuse(
+                        response,
+                        ErrorCode.CONTROLLER_UNAVAILABLE,
+                        "no majority confirmed an index: " + failure.getMessage());
                 return;
             }
-            response.onNext(BarrierResponse.newBuilder().setIndex(index).build());
-            response.onCompleted();
+            Responder.answer(
+                    response, BarrierResponse.newBuilder().setIndex(index).build());
         });
     }
 
@@ -265,14 +269,15 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
     private Optional<? extends Quorum> serving(String clusterId, StreamObserver<?> response) {
         Optional<? extends Quorum> voting = node.quorum().filter(Quorum::isController);
         if (voting.isEmpty()) {
-            response.onError(
-                    GrpcErrors.exception(ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller"));
+            Responder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return voting;
         }
         String own = voting.get().image().clusterId();
         if (!clusterId.isEmpty() && !clusterId.equals(own)) {
-            response.onError(GrpcErrors.exception(
-                    ErrorCode.CLUSTER_ID_MISMATCH, "the caller belongs to cluster " + clusterId + ", this is " + own));
+            Responder.refuse(
+                    response,
+                    ErrorCode.CLUSTER_ID_MISMATCH,
+                    "the caller belongs to cluster " + clusterId + ", this is " + own);
             return Optional.empty();
         }
         return voting;
@@ -307,8 +312,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
                             .setPort(broker.address().port())));
             answer.setClusterId(voting.image().clusterId());
         });
-        response.onNext(answer.build());
-        response.onCompleted();
+        Responder.answer(response, answer.build());
     }
 
     @Override
@@ -316,20 +320,17 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
         CompletableFuture<Void> reached = node.broker().whenCaughtUp(request.getIndex());
         ((ServerCallStreamObserver<AwaitMetadataResponse>) response).setOnCancelHandler(() -> reached.cancel(false));
         reached.thenRun(() -> {
-            response.onNext(AwaitMetadataResponse.getDefaultInstance());
-            response.onCompleted();
+            Responder.answer(response, AwaitMetadataResponse.getDefaultInstance());
         });
     }
 
     @Override
     public void probe(ProbeRequest request, StreamObserver<ProbeResponse> response) {
-        response.onNext(node.broker().identity());
-        response.onCompleted();
+        Responder.answer(response, node.broker().identity());
     }
 
     @Override
     public void describeVoter(DescribeVoterRequest request, StreamObserver<DescribeVoterResponse> response) {
-        response.onNext(node.describeVoter().orElse(DescribeVoterResponse.getDefaultInstance()));
-        response.onCompleted();
+        Responder.answer(response, node.describeVoter().orElse(DescribeVoterResponse.getDefaultInstance()));
     }
 }

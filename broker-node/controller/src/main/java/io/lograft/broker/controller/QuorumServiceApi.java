@@ -2,6 +2,7 @@ package io.lograft.broker.controller;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.ratis.QuorumFormation;
 import io.lograft.metadata.ratis.Voter;
@@ -56,17 +57,17 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         // Only one of them is set; that of a transfer may be negative, for any other voter.
         int named = Math.min(request.getAdd(), request.getRemove());
         if (named < 0) {
-            fail(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
             return;
         }
         Optional<? extends Quorum> voting = quorum.get().filter(Quorum::isController);
         if (voting.isEmpty()) {
-            fail(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
+            Responder.refuse(response, ErrorCode.NOT_CONTROLLER, "broker " + self + " is not the controller");
             return;
         }
         String own = voting.get().image().clusterId();
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(own)) {
-            fail(
+            Responder.refuse(
                     response,
                     ErrorCode.CLUSTER_ID_MISMATCH,
                     "the caller belongs to cluster " + request.getClusterId() + ", this is " + own);
@@ -75,7 +76,7 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         boolean isAccepted =
                 loop.tryExecute(() -> start(voting.get(), request, reply -> answer(voting.get(), reply, response)));
         if (!isAccepted) {
-            fail(response, ErrorCode.BUSY, "the controller is overloaded");
+            Responder.refuse(response, ErrorCode.BUSY, "the controller is overloaded");
         }
     }
 
@@ -99,14 +100,15 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
 
     private void answer(Quorum voting, CommandReply reply, StreamObserver<ChangeVotersResponse> response) {
         if (!reply.isOk()) {
-            fail(response, reply.error(), reply.message());
+            Responder.refuse(response, reply.error(), reply.message());
             return;
         }
-        response.onNext(ChangeVotersResponse.newBuilder()
-                .setVoters(VoterMessages.of(voting.voters(), care.stalled()))
-                .setControllerId(voting.leader().map(BrokerId::value).orElse(-1))
-                .build());
-        response.onCompleted();
+        Responder.answer(
+                response,
+                ChangeVotersResponse.newBuilder()
+                        .setVoters(VoterMessages.of(voting.voters(), care.stalled()))
+                        .setControllerId(voting.leader().map(BrokerId::value).orElse(-1))
+                        .build());
     }
 
     @Override
@@ -115,22 +117,18 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         try {
             formation = QuorumFormation.parse(request.getFormationList());
         } catch (IllegalArgumentException malformed) {
-            fail(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
             return;
         }
         preparation.prepare(formation).whenComplete((voter, failure) -> {
             if (failure != null) {
                 RemoteError error = GrpcErrors.of(failure);
-                fail(response, error.code(), error.message());
+                Responder.refuse(response, error.code(), error.message());
                 return;
             }
-            response.onNext(
+            Responder.answer(
+                    response,
                     PrepareVoterResponse.newBuilder().setSelf(voter.toString()).build());
-            response.onCompleted();
         });
-    }
-
-    private static void fail(StreamObserver<?> response, ErrorCode code, String message) {
-        response.onError(GrpcErrors.exception(code, message));
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.broker.coordinator;
 
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
@@ -72,35 +73,35 @@ public final class CoordinatorTopic {
     }
 
     /** Finds the coordinator of a key, and creates the topic first if needed. Never completes exceptionally. */
-    public CompletableFuture<CoordinatorLocation> find(String key) {
+    public CompletableFuture<Destination> find(String key) {
         return createIfAbsent().thenApply(refusal -> refusal.orElseGet(() -> locate(key)));
     }
 
     /** Yields why no coordinator can be found, if the topic could not be created. Never completes exceptionally. */
-    public CompletableFuture<Optional<CoordinatorLocation>> createIfAbsent() {
+    public CompletableFuture<Optional<Destination>> createIfAbsent() {
         ClusterImage now = image.get();
         if (now.topic(topic.topicName()).isPresent() || !topic.isReservedIn(now.metadataVersion())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         String notYet = topic.contents() + " cannot be stored yet: ";
         return create().thenApply(reply -> reply.isOk()
-                        ? Optional.<CoordinatorLocation>empty()
+                        ? Optional.<Destination>empty()
                         : Optional.of(unavailable(notYet + topic.topicName() + " cannot be created (" + reply.error()
                                 + "): " + reply.message())))
                 .exceptionally(failure -> Optional.of(unavailable(notYet + failure.getMessage())));
     }
 
     /** The coordinator of a key by the metadata here; creates nothing. */
-    public CoordinatorLocation locate(String key) {
+    public Destination locate(String key) {
         return leader(count -> partitionOf(key, count), topic.keyName() + " '" + key + "'");
     }
 
     /** The coordinator of the keys of one partition by the metadata here; creates nothing. */
-    public CoordinatorLocation leaderOf(int partition) {
+    public Destination leaderOf(int partition) {
         return leader(count -> partition, "number " + partition);
     }
 
-    private CoordinatorLocation leader(IntUnaryOperator partitionByCount, String subject) {
+    private Destination leader(IntUnaryOperator partitionByCount, String subject) {
         ClusterImage now = image.get();
         Optional<TopicImage> found = in(now, topic);
         if (now.clusterId().isEmpty()) {
@@ -108,21 +109,21 @@ public final class CoordinatorTopic {
         }
         // Asking again helps in neither case, so clients get an error that they show instead of retrying.
         if (!topic.isReservedIn(now.metadataVersion())) {
-            return new CoordinatorLocation.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());
+            return new Destination.Missing(ErrorCode.INVALID_REQUEST, topic.refusalBeforeUpgrade());
         }
         if (found.isEmpty() && now.topic(topic.topicName()).isPresent()) {
-            return new CoordinatorLocation.Missing(ErrorCode.INVALID_REQUEST, topic.nameTaken());
+            return new Destination.Missing(ErrorCode.INVALID_REQUEST, topic.nameTaken());
         }
         return found.flatMap(stored -> stored.partition(
                         partitionByCount.applyAsInt(stored.partitions().size())))
                 .filter(PartitionImage::hasLeader)
-                .<CoordinatorLocation>map(partition -> new CoordinatorLocation.Found(new BrokerId(partition.leader())))
+                .<Destination>map(partition -> new Destination.Found(new BrokerId(partition.leader())))
                 .orElseGet(() ->
                         unavailable("the partition of " + topic.topicName() + " of " + subject + " has no leader now"));
     }
 
-    private static CoordinatorLocation unavailable(String message) {
-        return new CoordinatorLocation.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, message);
+    private static Destination unavailable(String message) {
+        return new Destination.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, message);
     }
 
     private CompletableFuture<CommandReply> create() {

@@ -1,5 +1,7 @@
 package io.lograft.broker.queue;
 
+import io.lograft.model.Backoff;
+
 /**
  * The settings of a queue that its partitions follow.
  *
@@ -21,7 +23,7 @@ public record QueuePolicy(
 
         /** The pause doubles with each failed attempt. */
         long pauseMs(int failedAttempts) {
-            return Math.min(Math.max(backoffMs, backoffMsMax), backoffMs << Math.min(failedAttempts - 1, 30));
+            return new Backoff(backoffMs, Math.max(backoffMs, backoffMsMax)).delayMs(failedAttempts);
         }
     }
 }

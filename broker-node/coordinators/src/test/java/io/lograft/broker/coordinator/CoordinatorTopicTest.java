@@ -3,6 +3,7 @@ package io.lograft.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.fuzz.FuzzedMetadata;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -42,8 +43,8 @@ final class CoordinatorTopicTest {
                     new CoordinatorTopic.Settings(4, 3, 1 << 20, TopicDefaults.STANDARD));
 
             assertThat(starting.find("payments").join())
-                    .isEqualTo(new CoordinatorLocation.Missing(
-                            ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
+                    .isEqualTo(
+                            new Destination.Missing(ErrorCode.COORDINATOR_NOT_AVAILABLE, CoordinatorTopic.NOT_JOINED));
         }
     }
 
@@ -52,7 +53,7 @@ final class CoordinatorTopicTest {
         upgrade();
         assertThat(createAsUser(1).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
 
-        assertThat(topic.find("payments").join()).isInstanceOf(CoordinatorLocation.Found.class);
+        assertThat(topic.find("payments").join()).isInstanceOf(Destination.Found.class);
 
         assertThat(createAsUser(2).error()).isEqualTo(ErrorCode.INVALID_TOPIC_NAME);
         assertThat(delete().error()).isEqualTo(ErrorCode.INVALID_REQUEST);
@@ -72,11 +73,11 @@ final class CoordinatorTopicTest {
         assertThat(refusal().message()).contains("a user's topic is named '" + NAME + "'");
 
         assertThat(delete().isOk()).isTrue();
-        assertThat(topic.find("payments").join()).isInstanceOf(CoordinatorLocation.Found.class);
+        assertThat(topic.find("payments").join()).isInstanceOf(Destination.Found.class);
     }
 
-    private CoordinatorLocation.Missing refusal() {
-        return (CoordinatorLocation.Missing) topic.find("payments").join();
+    private Destination.Missing refusal() {
+        return (Destination.Missing) topic.find("payments").join();
     }
 
     private void upgrade() {

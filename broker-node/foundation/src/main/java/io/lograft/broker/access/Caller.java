@@ -8,6 +8,7 @@ import io.lograft.broker.usage.ClientMeter;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
@@ -58,16 +59,16 @@ public record Caller(
         return may(Operation.DESCRIBE, Resource.CLUSTER) || may(Operation.DESCRIBE, Resource.group(group));
     }
 
-    public Optional<Refusal> refusalToWrite(String topic) {
+    public Optional<Failure> refusalToWrite(String topic) {
         return refusal(Operation.WRITE, Resource.topic(topic));
     }
 
-    public Optional<Refusal> refusal(Operation operation, Resource resource) {
+    public Optional<Failure> refusal(Operation operation, Resource resource) {
         return refusal(operation, resource, () -> "");
     }
 
     /** The same, with details of the change for the audit log. A broker is never refused, but is audited too. */
-    public Optional<Refusal> refusal(Operation operation, Resource resource, Supplier<String> details) {
+    public Optional<Failure> refusal(Operation operation, Resource resource, Supplier<String> details) {
         return gatekeeper.mode() == SecurityMode.OPEN
                 ? Optional.empty()
                 : gatekeeper.judge(identity, operation, resource, request, details);
@@ -77,28 +78,28 @@ public record Caller(
      * An id without a name cannot be judged. It is refused, as its topic could appear before the request is served. A
      * refusal names the topic only to a caller who may see it.
      */
-    public Optional<Refusal> refusal(Operation operation, TopicId topic) {
+    public Optional<Failure> refusal(Operation operation, TopicId topic) {
         if (gatekeeper.mode() == SecurityMode.OPEN) {
             return Optional.empty();
         }
         Optional<TopicImage> known = gatekeeper.image().topic(topic);
         if (known.isEmpty()) {
             return isJudged()
-                    ? Optional.of(new Refusal(ErrorCode.UNKNOWN_TOPIC, "no topic has the id " + topic))
+                    ? Optional.of(new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic has the id " + topic))
                     : Optional.empty();
         }
         String name = known.get().name();
         return refusal(operation, Resource.topic(name))
                 .map(why -> !why.code().isDenial() || maySee(name)
                         ? why
-                        : new Refusal(
+                        : new Failure(
                                 why.code(),
                                 identity.principal() + " from " + identity.host() + " may not " + operation.word() + " "
                                         + topic.inDenial()));
     }
 
     /** For a producer with this name; see {@link ProducerNames}. */
-    public Optional<Refusal> refusalToWriteAs(String producerName) {
+    public Optional<Failure> refusalToWriteAs(String producerName) {
         return isJudged()
                 ? gatekeeper
                         .rights()
@@ -113,7 +114,7 @@ public record Caller(
      *
      * @param producerName empty if the client has sent none beside the batch
      */
-    public Optional<Refusal> refusalToWriteAs(ByteBuffer batch, String producerName) {
+    public Optional<Failure> refusalToWriteAs(ByteBuffer batch, String producerName) {
         if (!isJudged() || batch.remaining() < BatchHeader.PRODUCER_ID_POSITION + Long.BYTES) {
             return Optional.empty();
         }
@@ -130,7 +131,7 @@ public record Caller(
         }
         return NamedProducerId.of(producerName) == producerId
                 ? refusalToWriteAs(producerName)
-                : Optional.of(new Refusal(
+                : Optional.of(new Failure(
                         ErrorCode.INVALID_REQUEST, "the batch's producer id is not that of its producer_name"));
     }
 

@@ -7,6 +7,7 @@ import io.lograft.broker.usage.ClientLedger;
 import io.lograft.broker.usage.RequestMeters;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +27,8 @@ public final class Gatekeeper {
     /** How often open streams and connections are judged again. */
     public static final long LOOK_MS = 250;
 
-    private static final Refusal NO_METADATA =
-            new Refusal(ErrorCode.UNAVAILABLE, "this broker has reached no controller yet, and knows no users or ACLs");
+    private static final Failure NO_METADATA =
+            new Failure(ErrorCode.UNAVAILABLE, "this broker has reached no controller yet, and knows no users or ACLs");
     private static final int HELD_BYTES_MAX = 24 << 20;
     private static final int REMEMBERED_MAX = 20_000;
     private static final int NAME_LENGTH_MAX = 255;
@@ -112,12 +113,12 @@ public final class Gatekeeper {
     }
 
     /** Present until the first metadata have come; clients try again then, which they would not after a denial. */
-    public Optional<Refusal> lackOfMetadata() {
+    public Optional<Failure> lackOfMetadata() {
         return lackOfMetadata(image.get());
     }
 
     /** The same for this image. */
-    public static Optional<Refusal> lackOfMetadata(ClusterImage image) {
+    public static Optional<Failure> lackOfMetadata(ClusterImage image) {
         return image.index() == 0 ? Optional.of(NO_METADATA) : Optional.empty();
     }
 
@@ -125,7 +126,7 @@ public final class Gatekeeper {
      * The reason why a client is not served at all, or not any longer. Asked at each request, and again for all that
      * stays open.
      */
-    public Optional<Refusal> refusalOf(Identity who) {
+    public Optional<Failure> refusalOf(Identity who) {
         if (mode == SecurityMode.OPEN || who.isBroker()) {
             return Optional.empty();
         }
@@ -134,24 +135,24 @@ public final class Gatekeeper {
         }
         Rights rights = rights();
         if (rights.isBlocked(who)) {
-            return Optional.of(Refusal.unauthenticated(who.principal() + " is blocked"));
+            return Optional.of(Failure.unauthenticated(who.principal() + " is blocked"));
         }
         if (who.expiresMs() <= clock.wallMs()) {
-            return Optional.of(Refusal.unauthenticated(
+            return Optional.of(Failure.unauthenticated(
                     "the token of " + who.principal() + " expired at " + Instant.ofEpochMilli(who.expiresMs())));
         }
         if (who.password()
                 .filter(used -> !rights.passwords(who.name()).contains(used))
                 .isPresent()) {
             return Optional.of(
-                    Refusal.unauthenticated("the password of " + who.principal() + " was changed or removed"));
+                    Failure.unauthenticated("the password of " + who.principal() + " was changed or removed"));
         }
         return isEnforcing() && !rights.isSuperUser(who) ? lackOfMetadata() : Optional.empty();
     }
 
-    private Optional<Refusal> refusalOfAnonymous(String host) {
+    private Optional<Failure> refusalOfAnonymous(String host) {
         if (isEnforcing()) {
-            return Optional.of(Refusal.unauthenticated("this cluster needs TLS and a certificate, password or token;"
+            return Optional.of(Failure.unauthenticated("this cluster needs TLS and a certificate, password or token;"
                     + " pass the client's files with --security DIR or LOGRAFT_SECURITY"));
         }
         if (anonymousMs.size() < ANONYMOUS_HOSTS_MAX) {
@@ -166,7 +167,7 @@ public final class Gatekeeper {
     }
 
     /** The details say what a change does; they are asked for only if the line is about one. */
-    Optional<Refusal> judge(
+    Optional<Failure> judge(
             Identity who, Operation operation, Resource resource, String request, Supplier<String> details) {
         boolean isLook = operation == Operation.DESCRIBE || operation == Operation.DESCRIBE_CONFIGS;
         if (isEnforcing() && !isLook && !who.isBroker() && lackOfMetadata().isPresent()) {
@@ -216,14 +217,14 @@ public final class Gatekeeper {
         return isEnforcing() ? Audit.Event.DENIED : Audit.Event.WOULD_DENY;
     }
 
-    private static Refusal denial(Use use, Rights.Verdict verdict) {
+    private static Failure denial(Use use, Rights.Verdict verdict) {
         ErrorCode code = switch (use.resource().type()) {
             case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
             case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
             case CLUSTER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
             case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         };
-        return new Refusal(
+        return new Failure(
                 code,
                 use.who().principal() + " from " + use.who().host() + " may not "
                         + use.operation().word() + " "

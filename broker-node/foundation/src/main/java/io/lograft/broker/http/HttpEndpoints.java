@@ -3,7 +3,6 @@ package io.lograft.broker.http;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.budget.Tenant;
 import java.util.function.Function;
@@ -43,7 +42,7 @@ public final class HttpEndpoints {
         return request -> {
             try {
                 Caller caller = visitors.caller(request);
-                caller.refusal(Operation.DESCRIBE, Resource.CLUSTER).ifPresent(Refusal::raise);
+                caller.refusal(Operation.DESCRIBE, Resource.CLUSTER).ifPresent(RefusedException::raise);
                 return unread.counted(
                         Tenant.of(caller.identity()),
                         () -> WebResponse.of(200, "text/plain; version=0.0.4", scrape.apply(detail(request))));

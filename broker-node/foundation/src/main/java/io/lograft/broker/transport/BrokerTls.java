@@ -5,13 +5,13 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.LiveTrust;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.model.Failure;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -191,7 +191,7 @@ public final class BrokerTls {
                 logins.failed(
                         protocol,
                         host,
-                        Refusal.unauthenticated(Certificates.complaint(failed)
+                        Failure.unauthenticated(Certificates.complaint(failed)
                                 .orElse("the TLS handshake failed: " + failed.getMessage())));
             }
         });

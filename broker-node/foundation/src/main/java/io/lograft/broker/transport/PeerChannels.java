@@ -12,7 +12,7 @@ import java.util.function.Function;
  * One channel for each other broker, at the address that the metadata name now. When a broker's address changes, its
  * old channel is shut down once it is asked for again. Safe for use by several threads.
  */
-public final class PeerChannels implements AutoCloseable {
+public final class PeerChannels implements PeerCalls, AutoCloseable {
     private record Peer(InetSocketAddress address, ManagedChannel channel) {}
 
     private final Dialer dialer;
@@ -34,7 +34,7 @@ public final class PeerChannels implements AutoCloseable {
         return new PeerChannels(dialer, addresses);
     }
 
-    /** The channel to a broker; empty where the metadata know no such broker. */
+    @Override
     public synchronized Optional<ManagedChannel> channelTo(BrokerId broker) {
         Optional<InetSocketAddress> address = addresses.apply(broker);
         if (address.isEmpty()) {

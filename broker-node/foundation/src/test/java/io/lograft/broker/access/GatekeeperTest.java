@@ -8,6 +8,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,10 +24,10 @@ class GatekeeperTest {
     @Test
     void withoutMetadataUsersTryAgainAndASuperUserMayOnlyLook() {
         Caller admin = access.caller("admin", "");
-        assertThat(access.gatekeeper.refusalOf(alice.identity()).map(Refusal::code))
+        assertThat(access.gatekeeper.refusalOf(alice.identity()).map(Failure::code))
                 .contains(ErrorCode.UNAVAILABLE);
         assertThat(admin.refusal(Operation.DESCRIBE, Resource.CLUSTER)).isEmpty();
-        assertThat(admin.refusal(Operation.ALTER, Resource.CLUSTER).map(Refusal::code))
+        assertThat(admin.refusal(Operation.ALTER, Resource.CLUSTER).map(Failure::code))
                 .contains(ErrorCode.UNAVAILABLE);
     }
 
@@ -101,7 +102,7 @@ class GatekeeperTest {
         TopicId id = access.createTopic("secret");
         access.put(AccessRule.allow("bob", Operation.DESCRIBE, "secret"));
 
-        Refusal hidden = alice.refusal(Operation.DELETE, id).orElseThrow();
+        Failure hidden = alice.refusal(Operation.DELETE, id).orElseThrow();
 
         assertThat(hidden.code()).isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         assertThat(hidden.message()).contains(id.toString()).doesNotContain("secret");

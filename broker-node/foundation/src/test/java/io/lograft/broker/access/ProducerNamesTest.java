@@ -7,6 +7,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.NamedProducerId;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ class ProducerNamesTest {
 
         assertThat(access.caller("bob", "")
                         .refusalToWriteAs(batchOf("pay-1"), "other")
-                        .map(Refusal::code))
+                        .map(Failure::code))
                 .contains(ErrorCode.INVALID_REQUEST);
     }
 

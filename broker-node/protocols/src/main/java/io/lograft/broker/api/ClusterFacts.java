@@ -1,7 +1,10 @@
 package io.lograft.broker.api;
 
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.service.Leaderships;
+import io.lograft.broker.transport.Destination;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
 import java.util.Optional;
@@ -20,5 +23,17 @@ public interface ClusterFacts extends Leaderships {
         LeaderHint.Builder hint = LeaderHint.newBuilder().setLeaderEpoch(leaderEpoch);
         leader.flatMap(this::endpoint).ifPresent(hint::setLeader);
         return hint.build();
+    }
+
+    /** The address of a coordinator. Throws {@link RefusedException} if there is none. */
+    default BrokerEndpoint coordinatorAt(Destination coordinator) {
+        return switch (coordinator) {
+            case Destination.Missing(ErrorCode code, String message) -> throw new RefusedException(code, message);
+            case Destination.Found(BrokerId broker) ->
+                endpoint(broker)
+                        .orElseThrow(() -> new RefusedException(
+                                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                                "the address of broker " + broker + " is unknown"));
+        };
     }
 }

@@ -1,9 +1,8 @@
 package io.lograft.broker.api;
 
-import io.lograft.broker.access.Refusal;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.ErrorCode;
-import io.lograft.proto.v1.Failure;
+import io.lograft.model.Failure;
 import io.lograft.wire.ErrorCodes;
 
 /** Failures of a part of a reply. */
@@ -11,17 +10,17 @@ public final class Failures {
     private Failures() {}
 
     /** One failure. */
-    public static Failure of(ErrorCode code, String message) {
+    public static io.lograft.proto.v1.Failure of(ErrorCode code, String message) {
         return ErrorCodes.failure(code, message);
     }
 
     /** A refusal by the controller. */
-    public static Failure of(CommandReply refusal) {
+    public static io.lograft.proto.v1.Failure of(CommandReply refusal) {
         return of(refusal.error(), refusal.message());
     }
 
     /** A refusal for lack of a right. */
-    public static Failure of(Refusal refusal) {
+    public static io.lograft.proto.v1.Failure of(Failure refusal) {
         return of(refusal.code(), refusal.message());
     }
 }

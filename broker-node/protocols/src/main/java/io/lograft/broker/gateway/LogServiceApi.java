@@ -10,6 +10,7 @@ import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.Responder;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
@@ -111,7 +112,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void publishOne(PublishOneRequest request, StreamObserver<PublishOneResponse> response) {
         String fault = RecordChecks.fault(request);
         if (fault != null) {
-            refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
         run(publishCalls, request, request.getTopic(), response, memory -> write(request));
@@ -121,7 +122,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void transact(TransactRequest request, StreamObserver<TransactResponse> response) {
         String fault = TransactChecks.fault(request);
         if (fault != null) {
-            refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
         // One record is all or nothing by itself, and needs no coordinator.
@@ -159,7 +160,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     public void fetchOne(FetchOneRequest request, StreamObserver<FetchOneResponse> response) {
         String fault = fault(request);
         if (fault != null) {
-            refuse(response, ErrorCode.INVALID_REQUEST, fault);
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, fault);
             return;
         }
         RecordGateway.Limits limits = new RecordGateway.Limits(
@@ -181,7 +182,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     @Override
     public void lastSequences(LastSequencesRequest request, StreamObserver<LastSequencesResponse> response) {
         if (request.getTopic().isEmpty() || request.getProducerName().isEmpty()) {
-            refuse(response, ErrorCode.INVALID_REQUEST, "topic or producer_name is missing");
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, "topic or producer_name is missing");
             return;
         }
         Optional<Identity> user = signedInUser();
@@ -349,25 +350,16 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         try {
             answer = work.get();
         } catch (LograftException e) {
-            refuse(response, e.code(), e.reason(), topic.isEmpty() ? Map.of() : Map.of("topic", topic));
+            response.onError(
+                    GrpcErrors.exception(e.code(), e.reason(), topic.isEmpty() ? Map.of() : Map.of("topic", topic)));
             return;
         } catch (RuntimeException e) {
             // The embedded client's fault must not end the broker, whose own state it does not touch.
             LOG.error("a call of LogService about topic {} failed", topic, e);
-            refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
+            Responder.refuse(response, ErrorCode.INTERNAL, "the call failed in the broker: " + e);
             return;
         }
-        response.onNext(answer);
-        response.onCompleted();
-    }
-
-    private static void refuse(StreamObserver<?> response, ErrorCode code, String message) {
-        refuse(response, code, message, Map.of());
-    }
-
-    private static void refuse(
-            StreamObserver<?> response, ErrorCode code, String message, Map<String, String> details) {
-        response.onError(GrpcErrors.exception(code, message, details));
+        Responder.answer(response, answer);
     }
 
     /** Ends the embedded client; calls that wait end soon. */

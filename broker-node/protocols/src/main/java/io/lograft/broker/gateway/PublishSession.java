@@ -3,8 +3,8 @@ package io.lograft.broker.gateway;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.lograft.broker.access.Refusal;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishResponse;
@@ -51,7 +51,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
 
     private final PublishForm<Q, R> form;
     private final Function<String, RecordWriter> writers;
-    private final Function<String, Optional<Refusal>> refusals;
+    private final Function<String, Optional<Failure>> refusals;
     private final Limits limits;
     private final PublishOrder order = new PublishOrder();
     /** Owned by: the stream's thread. Null before the first record. */
@@ -79,7 +79,7 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
             PublishForm<Q, R> form,
             ServerCallStreamObserver<R> observer,
             Function<String, RecordWriter> writers,
-            Function<String, Optional<Refusal>> refusals,
+            Function<String, Optional<Failure>> refusals,
             Limits limits,
             QueuedBytes memory) {
         super(observer, memory);
@@ -148,10 +148,10 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         for (Entry entry = next(); entry != null; entry = next()) {
             PublishBatchRequest request = entry.request;
             entry.request = null;
-            Map<String, Optional<Refusal>> byTopic = new HashMap<>();
+            Map<String, Optional<Failure>> byTopic = new HashMap<>();
             for (int index = 0; index < request.getRecordsCount() && isOpen(); index++) {
                 PublishOneRequest record = request.getRecords(index);
-                Optional<Refusal> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
+                Optional<Failure> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
                 if (refusal.isPresent()) {
                     answered(
                             entry,

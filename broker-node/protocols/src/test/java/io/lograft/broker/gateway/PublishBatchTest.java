@@ -3,10 +3,10 @@ package io.lograft.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishBatchResponse;
@@ -63,8 +63,8 @@ final class PublishBatchTest {
                 .containsExactly("0: 20", "1: partition -1 is negative", "2: 21");
     }
 
-    private static Optional<Refusal> refusal(String topic) {
-        return Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "may not write " + topic))
+    private static Optional<Failure> refusal(String topic) {
+        return Optional.of(new Failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "may not write " + topic))
                 .filter(why -> topic.equals("wages"));
     }
 

@@ -38,6 +38,7 @@ import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.CommandReply;
@@ -166,7 +167,9 @@ public final class ServedBroker implements AutoCloseable {
                                 () -> CompletableFuture.completedFuture(producerIds.incrementAndGet()),
                                 metadata::image),
                         new PartitionChanges(state, metadata::submit),
-                        new QuorumReader(new LoneVoter(), leader -> Optional.empty()),
+                        new QuorumReader(
+                                new LoneVoter(),
+                                leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                         new FuzzedDirectories(),
                         new KafkaService.Topics(
                                 new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image),

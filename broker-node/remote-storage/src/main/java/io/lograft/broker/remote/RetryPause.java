@@ -1,15 +1,15 @@
 package io.lograft.broker.remote;
 
+import io.lograft.model.Backoff;
+
 /** The pause after a failure, which doubles with each further one. */
 final class RetryPause {
-    private static final long FIRST_MS = 500;
-
-    private final long pauseMsMax;
+    private final Backoff pauses;
     private long pauseMs;
     private long untilMs = Long.MIN_VALUE;
 
     RetryPause(long pauseMsMax) {
-        this.pauseMsMax = pauseMsMax;
+        this.pauses = new Backoff(500, pauseMsMax);
     }
 
     boolean isOver(long nowMs) {
@@ -17,7 +17,7 @@ final class RetryPause {
     }
 
     void failed(long nowMs) {
-        pauseMs = Math.clamp(2 * pauseMs, FIRST_MS, pauseMsMax);
+        pauseMs = pauses.afterMs(pauseMs);
         untilMs = nowMs + pauseMs;
     }
 

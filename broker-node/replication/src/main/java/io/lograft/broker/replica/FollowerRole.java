@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
@@ -208,7 +209,7 @@ final class FollowerRole {
     private void pause(long nowMs) {
         state = State.PAUSED;
         deadlineMs = nowMs + pauseMs;
-        pauseMs = Math.min(pauseMs * 2, settings.lagTimeMaxMs());
+        pauseMs = new Backoff(settings.followRetryMs(), settings.lagTimeMaxMs()).afterMs(pauseMs);
     }
 
     void refused(ReplicaEvent.FollowRefusedReceived event, long nowMs) {

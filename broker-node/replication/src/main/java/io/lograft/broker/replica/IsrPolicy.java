@@ -1,6 +1,7 @@
 package io.lograft.broker.replica;
 
 import io.lograft.broker.replica.ReplicaEffect.IsrMember;
+import io.lograft.model.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -129,7 +130,7 @@ final class IsrPolicy {
             if (nowMs < lastProposedMs + pauseMs) {
                 return;
             }
-            pauseMs = Math.min(2 * pauseMs, settings.lagTimeMaxMs());
+            pauseMs = new Backoff(settings.proposalRetryMs(), settings.lagTimeMaxMs()).afterMs(pauseMs);
         } else {
             pauseMs = settings.proposalRetryMs();
         }

@@ -6,12 +6,12 @@ import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.Rights;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,13 +24,13 @@ import java.util.stream.Stream;
  */
 public record AccessChanges(CommandSubmitter controller) {
     /** Where rules would be stored and have no effect. */
-    public static final Refusal DISABLED = new Refusal(
+    public static final Failure DISABLED = new Failure(
             ErrorCode.SECURITY_DISABLED,
             "this broker is open to all, so users and ACLs would have no effect; run \"lograft security init\" and set security.dir first");
 
     public CompletableFuture<CommandReply> alter(
             Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
-        Optional<Refusal> refusal = refusal(caller, put, remove);
+        Optional<Failure> refusal = refusal(caller, put, remove);
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(
                     CommandReply.refused(refusal.get().code(), refusal.get().message()));
@@ -79,7 +79,7 @@ public record AccessChanges(CommandSubmitter controller) {
         }
     }
 
-    private static Optional<Refusal> refusal(
+    private static Optional<Failure> refusal(
             Caller caller, List<? extends AccessEntry> put, List<? extends AccessEntry> remove) {
         if (Stream.concat(put.stream(), remove.stream()).allMatch(Quota.class::isInstance)) {
             return Optional.empty();
@@ -88,7 +88,7 @@ public record AccessChanges(CommandSubmitter controller) {
             return Optional.of(DISABLED);
         }
         if (caller.identity().isAnonymous()) {
-            return Optional.of(Refusal.unauthenticated(
+            return Optional.of(Failure.unauthenticated(
                     "users and ACLs can be changed only over TLS, by a user who has signed in"));
         }
         boolean isOwnBlock = put.stream()
@@ -96,7 +96,7 @@ public record AccessChanges(CommandSubmitter controller) {
                         && block.user().equals(caller.identity().name()));
         return isOwnBlock
                 ? Optional.of(
-                        new Refusal(ErrorCode.UNSAFE_CHANGE, "you cannot block yourself; ask another administrator"))
+                        new Failure(ErrorCode.UNSAFE_CHANGE, "you cannot block yourself; ask another administrator"))
                 : Optional.empty();
     }
 }

@@ -13,6 +13,7 @@ import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.model.BrokerId;
@@ -45,7 +46,9 @@ public final class AdminRequestFuzz {
                 cluster,
                 new TopicChanges(cluster, new TopicDefaults(4, 3, 2, FlushMode.OS), cluster::image),
                 new QuorumAdmin(
-                        new QuorumReader(new Facts(cluster), broker -> Optional.empty()),
+                        new QuorumReader(
+                                new Facts(cluster),
+                                leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                         broker -> CompletableFuture.completedFuture(Optional.empty()),
                         change -> CompletableFuture.completedFuture(ChangeVotersResponse.getDefaultInstance())),
                 new LeadershipOperations(

@@ -2,7 +2,6 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.NamedStops;
 import io.lograft.client.core.produce.PartitionAccumulator;
@@ -14,6 +13,7 @@ import io.lograft.client.core.produce.SenderEffect;
 import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.Compression;

@@ -2,7 +2,6 @@ package io.lograft.broker.sim;
 
 import io.grpc.BindableService;
 import io.lograft.broker.app.member.ClusterMember;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Demand;
@@ -16,6 +15,7 @@ import io.lograft.broker.queue.runtime.QueueLeaders;
 import io.lograft.broker.queue.runtime.QueueSettings;
 import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.queue.service.QueueWorker;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
@@ -51,13 +51,13 @@ final class SimQueueHost {
                 new CoordinatorTopic.Settings(1, 1, 1 << 20, TopicDefaults.STANDARD));
         // The simulator has no share groups, so each broker confirms the queue's name.
         QueueNames names = new QueueNames(
-                queue -> new CoordinatorLocation.Found(process.brokerId()),
+                queue -> new Destination.Found(process.brokerId()),
                 queue -> CompletableFuture.completedFuture(QueueNames.Existence.CONFIRMED));
         queues = QueueLeaders.attach(
                 new QueueLeaders.Cluster(
                         process.brokerId(),
                         member.session()::image,
-                        member.peers()::channelTo,
+                        member.peers(),
                         topic,
                         names,
                         (queue, added) -> CompletableFuture.completedFuture(null)),

@@ -70,7 +70,7 @@ final class SimTransactionHost {
                         process.brokerId(),
                         this::image,
                         this::barrier,
-                        member.peers()::channelTo,
+                        member.peers(),
                         topic(InternalTopic.TRANSACTIONS),
                         groupTopic),
                 new TransactionCoordinators.Local(

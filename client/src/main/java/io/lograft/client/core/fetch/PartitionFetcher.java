@@ -1,8 +1,8 @@
 package io.lograft.client.core.fetch;
 
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.List;
 
 /**
@@ -205,7 +205,7 @@ public final class PartitionFetcher {
 
     private void backOff(long nowMs, List<ReaderEffect> effects) {
         failures++;
-        blockedUntilMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
+        blockedUntilMs = nowMs + Backoff.REQUESTS.delayMs(failures);
         effects.add(new ReaderEffect.WakeAt(blockedUntilMs));
         if (failures % FAILURES_TO_SUSPECT == 0) {
             effects.add(new ReaderEffect.SuspectBroker(leader));

@@ -1,5 +1,7 @@
 package io.lograft.client.core.fetch;
 
+import io.lograft.model.Backoff;
+
 /**
  * The follower in the client's rack, and whether to read from it now. After a failure the leader is read for a pause
  * that doubles, as the follower may never serve: it may be of an older version, or have {@code replica.selector=leader}.
@@ -8,11 +10,10 @@ package io.lograft.client.core.fetch;
  */
 final class RackFollower {
     private static final int NONE = -1;
-    private static final long PAUSE_MS_MIN = 100;
-    private static final long PAUSE_MS_MAX = 30_000;
+    private static final Backoff PAUSES = new Backoff(100, 30_000);
 
     private int broker = NONE;
-    private long pauseMs = PAUSE_MS_MIN;
+    private long pauseMs;
     private long avoidedUntilMs = Long.MIN_VALUE;
 
     /** Takes the follower that the metadata name, -1 for none. */
@@ -34,13 +35,13 @@ final class RackFollower {
 
     /** Returns the time of the next attempt. */
     long failed(long nowMs) {
+        pauseMs = PAUSES.afterMs(pauseMs);
         avoidedUntilMs = nowMs + pauseMs;
-        pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
         return avoidedUntilMs;
     }
 
     void forgetFailures() {
-        pauseMs = PAUSE_MS_MIN;
+        pauseMs = 0;
         avoidedUntilMs = Long.MIN_VALUE;
     }
 }

@@ -1,6 +1,6 @@
 package io.lograft.client.core.fetch;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 
 /** The actions that a {@link PartitionFetcher} asks for, in this order. */
 public sealed interface ReaderEffect {

@@ -1,6 +1,6 @@
 package io.lograft.client.core.fetch;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 
 /** The inputs of a {@link PartitionFetcher}. */
 public sealed interface ReaderEvent {

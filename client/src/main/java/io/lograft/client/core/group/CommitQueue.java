@@ -1,8 +1,8 @@
 package io.lograft.client.core.group;
 
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,7 +104,7 @@ public final class CommitQueue {
         isInFlight = false;
         failures++;
         if (isWorthARetry(failure.code())) {
-            sendDueMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
+            sendDueMs = nowMs + Backoff.REQUESTS.delayMs(failures);
             failExpired(sent, sendDueMs, failure, effects);
         } else {
             failAll(sent, failure, effects);

@@ -1,7 +1,7 @@
 package io.lograft.client.core.group;
 
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Set;

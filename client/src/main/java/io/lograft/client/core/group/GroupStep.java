@@ -1,6 +1,6 @@
 package io.lograft.client.core.group;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -161,7 +161,7 @@ public final class MemberCore {
                             ErrorCode.REQUEST_TIMED_OUT,
                             "the start position of group '" + settings.groupId() + "' is not committed yet"));
         } else {
-            port.schedule(() -> transactionCommitter(partitions, deadlineMs, done), RetryPolicy.REQUESTS.firstMs());
+            port.schedule(() -> transactionCommitter(partitions, deadlineMs, done), Backoff.REQUESTS.firstMs());
         }
     }
 
@@ -194,7 +194,7 @@ public final class MemberCore {
             if (isClosed) {
                 return;
             }
-            long delayMs = RetryPolicy.REQUESTS.delayMs(failures + 1);
+            long delayMs = Backoff.REQUESTS.delayMs(failures + 1);
             if (failure != null && failure.code().isRetriable() && port.nowMs() + delayMs < deadlineMs) {
                 port.schedule(() -> fetchCommitted(number, stable, deadlineMs, failures + 1), delayMs);
             } else {
@@ -297,7 +297,7 @@ public final class MemberCore {
                             if (!failure.code().isRetriable() && !port.hasSteps()) {
                                 port.addStep(new GroupStep.Failed(failure));
                             }
-                            port.schedule(this::fetchStarts, RetryPolicy.REQUESTS.delayMs(++fetchFailures));
+                            port.schedule(this::fetchStarts, Backoff.REQUESTS.delayMs(++fetchFailures));
                         }
                         return;
                     }

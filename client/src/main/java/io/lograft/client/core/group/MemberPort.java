@@ -1,7 +1,7 @@
 package io.lograft.client.core.group;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lograft.client.core.group;
 
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 
 /**
  * Decides when a member sends its next request to the coordinator. Requests are numbered, and only the newest is
@@ -50,7 +50,7 @@ final class RequestSchedule {
 
     void backOff(long nowMs) {
         failures++;
-        dueMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
+        dueMs = nowMs + Backoff.REQUESTS.delayMs(failures);
     }
 
     void resetBackoff() {

@@ -1,8 +1,8 @@
 package io.lograft.client.core.produce;
 
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -226,7 +226,7 @@ public final class PartitionSender {
 
     private void backOff(long nowMs, List<SenderEffect> effects) {
         failures++;
-        blockedUntilMs = nowMs + RetryPolicy.REQUESTS.delayMs(failures);
+        blockedUntilMs = nowMs + Backoff.REQUESTS.delayMs(failures);
         if (failures % FAILURES_TO_SUSPECT == 0) {
             effects.add(new SenderEffect.SuspectBroker(leader));
         }

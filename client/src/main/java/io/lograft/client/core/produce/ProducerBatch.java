@@ -1,6 +1,6 @@
 package io.lograft.client.core.produce;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;

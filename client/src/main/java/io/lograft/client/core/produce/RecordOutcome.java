@@ -1,6 +1,6 @@
 package io.lograft.client.core.produce;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 
 /** Receives the outcome of one record, once. Called on the client's event loop: must not block. */
 public interface RecordOutcome {

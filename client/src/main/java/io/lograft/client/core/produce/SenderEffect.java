@@ -1,6 +1,6 @@
 package io.lograft.client.core.produce;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 
 /** The actions that a {@link PartitionSender} asks for, in this order. */
 public sealed interface SenderEffect {

@@ -1,6 +1,6 @@
 package io.lograft.client.core.produce;
 
-import io.lograft.client.core.Failure;
+import io.lograft.model.Failure;
 
 /** The inputs of a {@link PartitionSender}. */
 public sealed interface SenderEvent {

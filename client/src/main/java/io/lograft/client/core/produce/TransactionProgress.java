@@ -1,7 +1,7 @@
 package io.lograft.client.core.produce;
 
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 
 /**
  * Where a transactional producer stands, and what its application must do after a failure.

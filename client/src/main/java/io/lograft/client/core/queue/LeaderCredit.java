@@ -1,5 +1,6 @@
 package io.lograft.client.core.queue;
 
+import io.lograft.model.Backoff;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,8 +13,7 @@ import java.util.Map;
  * empty one.
  */
 final class LeaderCredit {
-    private static final long PAUSE_MS_MIN = 50;
-    private static final long PAUSE_MS_MAX = 1_000;
+    private static final Backoff PAUSES = new Backoff(50, 1_000);
 
     private static final class Account {
         boolean hasWork = true;
@@ -77,7 +77,7 @@ final class LeaderCredit {
     void failed(int leader, long nowMs) {
         Account account = takeBack(leader);
         account.hasWork = true;
-        account.pausedUntilMs = nowMs + Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN << Math.min(account.failures++, 10));
+        account.pausedUntilMs = nowMs + PAUSES.delayMs(++account.failures);
     }
 
     /** A broker that no longer leads may still answer. */

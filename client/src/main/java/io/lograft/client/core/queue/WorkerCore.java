@@ -1,8 +1,8 @@
 package io.lograft.client.core.queue;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.lograft.client.transport.group;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.FindCoordinatorRequest;
 import io.lograft.proto.v1.FindCoordinatorResponse;

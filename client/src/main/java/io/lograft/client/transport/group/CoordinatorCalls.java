@@ -1,10 +1,10 @@
 package io.lograft.client.transport.group;
 
 import io.grpc.MethodDescriptor;
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
+import io.lograft.model.Backoff;
+import io.lograft.model.Failure;
 import java.util.concurrent.CompletableFuture;
 
 /** Calls to one coordinator, which is remembered between them. May be called from any thread. */
@@ -48,7 +48,7 @@ public final class CoordinatorCalls {
             CompletableFuture<Attempted<R>> done) {
         long timeoutMs = Math.max(1, Math.min(ATTEMPT_MS_MAX, deadlineMs - ClientLoop.nowMs()));
         coordinator.call(method, request, timeoutMs, reply -> {
-            long delayMs = RetryPolicy.REQUESTS.delayMs(failures + 1);
+            long delayMs = Backoff.REQUESTS.delayMs(failures + 1);
             if (reply.failure() != null
                     && reply.failure().code().isRetriable()
                     && ClientLoop.nowMs() + delayMs < deadlineMs) {

@@ -1,7 +1,6 @@
 package io.lograft.client.transport.group;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.GroupStep;
@@ -15,6 +14,7 @@ import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;

@@ -1,6 +1,5 @@
 package io.lograft.client.transport.group;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.GroupOffsets;
 import io.lograft.client.core.group.MemberEffect;
@@ -8,6 +7,7 @@ import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.group.MemberSettings;
 import io.lograft.client.transport.WireFailures;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;

@@ -1,11 +1,11 @@
 package io.lograft.client.transport.group;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.CommitInTransactionRequest;
 import io.lograft.proto.v1.CommitInTransactionResponse;

@@ -1,9 +1,9 @@
 package io.lograft.client.transport.queue;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.queue.LeaseTerms;
 import io.lograft.client.transport.FetchedChunk;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.LeasedRecords;

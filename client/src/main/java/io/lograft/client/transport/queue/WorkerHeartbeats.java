@@ -1,8 +1,8 @@
 package io.lograft.client.transport.queue;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.group.CoordinatorCalls;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.QueueHeartbeatRequest;
 import io.lograft.proto.v1.QueueServiceGrpc;
 import java.util.concurrent.CompletableFuture;

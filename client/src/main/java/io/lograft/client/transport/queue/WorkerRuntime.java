@@ -1,7 +1,6 @@
 package io.lograft.client.transport.queue;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.queue.WorkerCore;
 import io.lograft.client.core.queue.WorkerEffect;
 import io.lograft.client.core.queue.WorkerVerdict;
@@ -9,6 +8,7 @@ import io.lograft.client.transport.ClientLoop;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;

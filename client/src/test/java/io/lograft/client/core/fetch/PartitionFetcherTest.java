@@ -2,9 +2,9 @@ package io.lograft.client.core.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class PartitionFetcherTest {
 
         reader.on(new ReaderEvent.StreamBroken(2), 1, effects);
 
-        assertThat(effects).containsExactly(new ReaderEffect.WakeAt(1 + RetryPolicy.REQUESTS.firstMs()));
+        assertThat(effects).containsExactly(new ReaderEffect.WakeAt(1 + Backoff.REQUESTS.firstMs()));
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.lograft.client.core.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.core.ClusterView;
-import io.lograft.client.core.Failure;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

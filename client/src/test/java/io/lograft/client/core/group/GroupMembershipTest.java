@@ -2,7 +2,6 @@ package io.lograft.client.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.MemberEffect.Assign;
 import io.lograft.client.core.group.MemberEffect.Fail;
 import io.lograft.client.core.group.MemberEffect.Left;
@@ -17,6 +16,7 @@ import io.lograft.client.core.group.MemberEvent.Subscribed;
 import io.lograft.client.core.group.MemberEvent.Tick;
 import io.lograft.client.core.group.MemberEvent.Unsubscribed;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.lograft.client.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.StartCommits.Effect;
 import io.lograft.client.core.group.StartCommits.Effect.Commit;
 import io.lograft.client.core.group.StartCommits.Effect.Proceed;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;

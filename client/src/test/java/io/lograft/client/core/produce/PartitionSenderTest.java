@@ -2,9 +2,9 @@ package io.lograft.client.core.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.Failure;
-import io.lograft.client.core.RetryPolicy;
+import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.Compression;
@@ -91,13 +91,13 @@ class PartitionSenderTest {
         ProducerBatch batch = sent(add("a")).get(0);
         for (int failures = 1; failures <= 4; failures++) {
             refuse(batch, ErrorCode.UNAVAILABLE);
-            nowMs += RetryPolicy.REQUESTS.delayMs(failures);
+            nowMs += Backoff.REQUESTS.delayMs(failures);
             assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(batch);
         }
         on(new SenderEvent.LeaderIs(2, 9));
 
         refuse(batch, ErrorCode.UNAVAILABLE);
-        nowMs += RetryPolicy.REQUESTS.firstMs();
+        nowMs += Backoff.REQUESTS.firstMs();
 
         assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(batch);
     }

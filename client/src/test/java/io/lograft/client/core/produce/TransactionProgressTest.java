@@ -3,10 +3,10 @@ package io.lograft.client.core.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.TransactionProgress.Next;
 import io.lograft.client.core.produce.TransactionProgress.Setback;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import org.junit.jupiter.api.Test;
 
 class TransactionProgressTest {

@@ -1,6 +1,5 @@
 package io.lograft.broker.app.listeners;
 
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.config.KafkaConfig;
@@ -15,6 +14,7 @@ import io.lograft.broker.kafka.KafkaService;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.transport.GrpcTransport;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;

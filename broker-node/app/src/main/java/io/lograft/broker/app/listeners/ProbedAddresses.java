@@ -1,6 +1,6 @@
 package io.lograft.broker.app.listeners;
 
-import io.lograft.broker.api.operations.PeerCalls;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.image.BrokerImage;

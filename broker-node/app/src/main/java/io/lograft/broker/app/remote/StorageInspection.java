@@ -1,6 +1,5 @@
 package io.lograft.broker.app.remote;
 
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.remote.RemoteStorageServiceApi;
 import io.lograft.broker.api.remote.StorageDescriptions;
 import io.lograft.broker.app.config.RemoteConfig;
@@ -35,11 +34,7 @@ public record StorageInspection(RemoteStorage remote, RemoteConfig config, Clust
                 config.deleteDelay().toMillis());
         return new RemoteStorageServiceApi(
                 new StorageDescriptions(
-                        state,
-                        facts,
-                        new PeerCalls(member.peers()::channelTo),
-                        threads.workers("storage-status", 1),
-                        clock::wallMs),
+                        state, facts, member.peers(), threads.workers("storage-status", 1), clock::wallMs),
                 new StoreProbe(state.self(), url, remote.callsOn(threads.workers("probe", PROBE_THREADS)), clock),
                 new BucketVerifier(
                         remote.callsOn(threads.workers("verify", VERIFICATION_THREADS)),

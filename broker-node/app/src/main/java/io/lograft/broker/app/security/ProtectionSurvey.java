@@ -2,7 +2,6 @@ package io.lograft.broker.app.security;
 
 import io.grpc.ConnectivityState;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.transport.GrpcTransport;
@@ -69,8 +68,7 @@ final class ProtectionSurvey implements AutoCloseable {
                 .setBrokerId(broker.value())
                 .setMode(SecurityMode.OPEN.word())
                 .build();
-        return new PeerCalls(channels::channelTo)
-                .ask(broker, ControllerServiceGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance())
+        return channels.ask(broker, ControllerServiceGrpc.getProbeMethod(), ProbeRequest.getDefaultInstance())
                 .handle((answer, silent) -> Optional.ofNullable(answer)
                         .filter(its -> its.getBrokerId() == broker.value())
                         .map(its -> its.hasProtection() ? its.getProtection() : ofOlderBuild));

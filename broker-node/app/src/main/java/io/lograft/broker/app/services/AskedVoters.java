@@ -1,8 +1,8 @@
 package io.lograft.broker.app.services;
 
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.quorum.QuorumAdmin;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.model.BrokerId;

@@ -14,7 +14,6 @@ import io.lograft.broker.api.metadata.LogStates;
 import io.lograft.broker.api.metadata.MetadataServiceApi;
 import io.lograft.broker.api.metadata.MetadataWatches;
 import io.lograft.broker.api.offsets.OffsetQueries;
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.api.produce.ProduceBacklog;
 import io.lograft.broker.api.produce.ProduceServiceApi;
 import io.lograft.broker.api.queue.CommittedRedrives;
@@ -74,17 +73,19 @@ public final class NodeServices {
 
         /** The way to the controller for clients' changes. */
         public SpreadingSubmitter clientCommands() {
-            PeerCalls calls = new PeerCalls(peers()::channelTo);
+
             return new SpreadingSubmitter(
                     session::submit,
                     session.requestTimeoutMs(),
                     config.brokerId(),
                     session::image,
-                    (broker, index, timeoutMs) -> calls.ask(
-                            broker,
-                            ControllerServiceGrpc.getAwaitMetadataMethod(),
-                            AwaitMetadataRequest.newBuilder().setIndex(index).build(),
-                            timeoutMs));
+                    (broker, index, timeoutMs) -> peers().ask(
+                                    broker,
+                                    ControllerServiceGrpc.getAwaitMetadataMethod(),
+                                    AwaitMetadataRequest.newBuilder()
+                                            .setIndex(index)
+                                            .build(),
+                                    timeoutMs));
         }
 
         /** The same for changes of topics. */
@@ -117,8 +118,7 @@ public final class NodeServices {
         }
 
         private CompletableFuture<List<BrokerId>> brokersWithoutStore() {
-            return new StoreSurvey(
-                            config.brokerId(), config.remote().url().isPresent(), new PeerCalls(peers()::channelTo))
+            return new StoreSurvey(config.brokerId(), config.remote().url().isPresent(), peers())
                     .brokersWithoutStore(session.image());
         }
 
@@ -172,20 +172,16 @@ public final class NodeServices {
                                 ReadBuffers.onHeap(),
                                 new FetchBacklog(heapBytesMax)),
                         threads.fetch()),
-                new MetadataServiceApi(
-                        state, watches, offsets, new LogStates(state.self(), offsets, parts.peers()::channelTo)),
+                new MetadataServiceApi(state, watches, offsets, new LogStates(state.self(), offsets, parts.peers())),
                 new AdminServiceApi(
                         state,
                         parts.topicCommands(),
                         parts.topicChanges(),
-                        new QuorumAdmin(
-                                shared.quorum(),
-                                new AskedVoters(state, new PeerCalls(parts.peers()::channelTo)),
-                                session::changeVoters),
+                        new QuorumAdmin(shared.quorum(), new AskedVoters(state, parts.peers()), session::changeVoters),
                         new LeadershipOperations(state, parts.clientCommands(), shared.changes(), fencing),
                         new AssignmentOperations(shared.changes()),
-                        new RecordDeletions(state, shared.deletions(), parts.peers()::channelTo)),
-                new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()::channelTo),
+                        new RecordDeletions(state, shared.deletions(), parts.peers())),
+                new LogDirectoryServiceApi(state.self(), parts.directories(), parts.peers()),
                 new TransactionServiceApi(shared.transactions(), shared.replicas(), state, parts.facts()),
                 new QueueServiceApi(
                         shared.shareGroups(),
@@ -195,7 +191,7 @@ public final class NodeServices {
                         new QueueRedrives(
                                 shared.queues(),
                                 () -> session.barrier().thenAccept(index -> {}),
-                                new CommittedRedrives(shared.groups(), parts.peers()::channelTo)),
+                                new CommittedRedrives(shared.groups(), parts.peers())),
                         threads.fetch()),
                 new GroupServiceApi(parts.coordinators(), shared.groups(), state, parts.facts())));
         services.addAll(others);

@@ -67,7 +67,7 @@ public record SharedServices(
                         state.self(),
                         session::image,
                         barrier::pass,
-                        parts.peers()::channelTo,
+                        parts.peers(),
                         transactionsTopic(parts),
                         offsetsTopic),
                 parts.clients().coordinating(),
@@ -101,7 +101,7 @@ public record SharedServices(
                                 threads.queue(),
                                 Math.max(QUEUE_BYTES_MIN, MemoryUse.QUEUES.bytesOfThisProcess()))),
                 new PartitionChanges(state, parts.clientCommands()),
-                new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers()::channelTo)));
+                new QuorumReader(new QuorumFacts(parts), QuorumMessages.over(parts.peers())));
     }
 
     private static CoordinatorTopic offsetsTopic(NodeServices.Parts parts) {
@@ -150,7 +150,7 @@ public record SharedServices(
                 new QueueLeaders.Cluster(
                         parts.config().brokerId(),
                         session::image,
-                        parts.peers()::channelTo,
+                        parts.peers(),
                         topic,
                         names,
                         parts.deadLetterTopics()::topicAdded),

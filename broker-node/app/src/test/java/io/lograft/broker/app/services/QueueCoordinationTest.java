@@ -2,7 +2,6 @@ package io.lograft.broker.app.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Demand;
@@ -20,6 +19,7 @@ import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.ProduceIntake;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
@@ -65,7 +65,7 @@ final class QueueCoordinationTest {
 
     QueueCoordinationTest() {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
-        storeBroker = ((CoordinatorLocation.Found)
+        storeBroker = ((Destination.Found)
                         cluster.await(cluster.topic(InternalTopic.QUEUES).find(QUEUE)))
                 .broker();
         topic = cluster.createTopic("orders", 3);

@@ -9,7 +9,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.stub.ClientCalls;
 import io.lograft.broker.api.NothingElse;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -28,6 +27,7 @@ import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.offset.OffsetQuestion;
 import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
@@ -81,7 +81,7 @@ final class TransactionCoordinationTest {
         cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.KAFKA_PARITY));
         TopicId topic = cluster.createTopic("orders", 6);
         IntStream.range(0, 6).forEach(number -> partitions.add(new PartitionId(topic, number)));
-        coordinatorId = ((CoordinatorLocation.Found) cluster.await(
+        coordinatorId = ((Destination.Found) cluster.await(
                         cluster.member(new BrokerId(1)).transactions().find(ID)))
                 .broker();
         cluster.await(cluster.topic(InternalTopic.OFFSETS).find(GROUP));
@@ -462,9 +462,8 @@ final class TransactionCoordinationTest {
     }
 
     private TransactionalCluster.Member groupLeader() {
-        return cluster.member(((CoordinatorLocation.Found)
-                        cluster.topic(InternalTopic.OFFSETS).locate(GROUP))
-                .broker());
+        return cluster.member(
+                ((Destination.Found) cluster.topic(InternalTopic.OFFSETS).locate(GROUP)).broker());
     }
 
     private List<Long> stableOffsets() {

@@ -16,7 +16,6 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.ThreadSource;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.classic.ClassicGroup;
@@ -54,6 +53,7 @@ import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transport.Destination;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
@@ -210,8 +210,7 @@ final class TransactionalCluster implements Clock {
                         broker -> Optional.of(new Link(broker)),
                         topic(InternalTopic.QUEUES),
                         new QueueNames(
-                                queue -> new CoordinatorLocation.Found(
-                                        queueCoordinator == null ? self : queueCoordinator),
+                                queue -> new Destination.Found(queueCoordinator == null ? self : queueCoordinator),
                                 queue -> CompletableFuture.completedFuture(queueExistence)),
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new QueueLeaders.Local(

@@ -1,6 +1,5 @@
 package io.lograft.broker.group.service;
 
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupOverview;
 import io.lograft.broker.group.GroupReply;
@@ -8,6 +7,7 @@ import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.transport.Destination;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,10 +29,10 @@ public final class GroupCoordination {
     }
 
     /** Finds the coordinator of a group, which may be a new one; never exceptionally. */
-    public CompletableFuture<CoordinatorLocation> find(String groupId) {
+    public CompletableFuture<Destination> find(String groupId) {
         if (groupId.isEmpty()) {
             return CompletableFuture.completedFuture(
-                    new CoordinatorLocation.Missing(ErrorCode.INVALID_GROUP_ID, "the request names no group"));
+                    new Destination.Missing(ErrorCode.INVALID_GROUP_ID, "the request names no group"));
         }
         return topic.find(groupId);
     }

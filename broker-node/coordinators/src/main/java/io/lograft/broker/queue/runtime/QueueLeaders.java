@@ -2,7 +2,6 @@ package io.lograft.broker.queue.runtime;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
-import io.grpc.Channel;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
@@ -27,6 +26,7 @@ import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.read.PartitionReader;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
@@ -50,7 +50,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** All queues of this broker, its part of their store, and its link to the other brokers. Safe for use by several threads. */
@@ -66,7 +65,7 @@ public final class QueueLeaders implements QueueCoordination {
     public record Cluster(
             BrokerId self,
             Supplier<ClusterImage> image,
-            Function<BrokerId, Optional<? extends Channel>> channels,
+            PeerCalls peers,
             CoordinatorTopic topic,
             QueueNames names,
             TopicAdditions additions) {}

@@ -1,7 +1,7 @@
 package io.lograft.broker.queue.runtime;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -27,14 +27,7 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
 
     @Override
     public void askAboutQueue(AskAboutQueueRequest request, StreamObserver<AskAboutQueueResponse> responses) {
-        // With a handler, gRPC drops the answer to a caller that has given up, instead of throwing on a loop.
-        if (responses instanceof ServerCallStreamObserver<AskAboutQueueResponse> call) {
-            call.setOnCancelHandler(() -> {});
-        }
-        var unused = answer(request).thenAccept(response -> {
-            responses.onNext(response);
-            responses.onCompleted();
-        });
+        Responder.answerLater(responses, answer(request));
     }
 
     private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest request) {

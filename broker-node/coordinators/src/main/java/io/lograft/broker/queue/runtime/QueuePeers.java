@@ -1,13 +1,9 @@
 package io.lograft.broker.queue.runtime;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.queue.store.StoreQuestions;
+import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.RoutedCall;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -18,7 +14,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueuePeerServiceGrpc;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,12 +24,9 @@ import java.util.function.Supplier;
  * futures always complete, and never exceptionally. Safe for use by several threads.
  */
 final class QueuePeers {
-    private static final long WATCH_MS = 250;
+
     private static final long AGAIN_AFTER_MS = 50;
     private static final long PATIENCE_MS = 3_000;
-
-    /** Longer than a leader tries to load a queue, or a store waits for a commit. */
-    private static final long ANSWER_WITHIN_MS = 8_000;
 
     private final QueueLeaders.Cluster cluster;
     private final EventLoop loop;
@@ -73,7 +66,7 @@ final class QueuePeers {
 
     private CompletableFuture<AskAboutQueueResponse> reachStore(AskAboutQueueRequest request) {
         String key = StoreQuestions.keyOf(request);
-        Supplier<CoordinatorLocation> route = () -> request.hasListState()
+        Supplier<Destination> route = () -> request.hasListState()
                 ? cluster.topic().leaderOf(request.getPartition())
                 : cluster.topic().locate(key);
         ClusterImage image = cluster.image().get();
@@ -89,8 +82,7 @@ final class QueuePeers {
                 || !request.getReset().getState().isEmpty()) {
             return cluster.topic()
                     .find(key)
-                    .thenCompose(
-                            found -> ask(request, found instanceof CoordinatorLocation.Found ? route : () -> found));
+                    .thenCompose(found -> ask(request, found instanceof Destination.Found ? route : () -> found));
         }
         return CompletableFuture.completedFuture(AskAboutQueueResponse.getDefaultInstance());
     }
@@ -120,87 +112,37 @@ final class QueuePeers {
         return ask(request, () -> leaderOf(id));
     }
 
-    private CoordinatorLocation leaderOf(PartitionId id) {
+    private Destination leaderOf(PartitionId id) {
         ClusterImage image = cluster.image().get();
         PartitionImage partition = image.partition(id).orElse(null);
         if (partition == null) {
-            return new CoordinatorLocation.Missing(
+            return new Destination.Missing(
                     image.topic(id.topic()).isPresent() ? ErrorCode.UNKNOWN_PARTITION : ErrorCode.UNKNOWN_TOPIC,
                     "there is no partition " + image.nameOf(id));
         }
         return partition.hasLeader()
-                ? new CoordinatorLocation.Found(new BrokerId(partition.leader()))
-                : new CoordinatorLocation.Missing(ErrorCode.LEADER_NOT_AVAILABLE, image.nameOf(id) + " has no leader");
+                ? new Destination.Found(new BrokerId(partition.leader()))
+                : new Destination.Missing(ErrorCode.LEADER_NOT_AVAILABLE, image.nameOf(id) + " has no leader");
     }
 
-    private CompletableFuture<AskAboutQueueResponse> ask(
-            AskAboutQueueRequest request, Supplier<CoordinatorLocation> route) {
+    private CompletableFuture<AskAboutQueueResponse> ask(AskAboutQueueRequest request, Supplier<Destination> route) {
         return switch (route.get()) {
-            case CoordinatorLocation.Missing missing ->
+            case Destination.Missing missing ->
                 CompletableFuture.completedFuture(QueueMessages.refusal(missing.code(), missing.message()));
-            case CoordinatorLocation.Found found ->
-                found.broker().equals(cluster.self()) ? here.apply(request) : new Attempt(found, route).start(request);
+            case Destination.Found found ->
+                found.broker().equals(cluster.self()) ? here.apply(request) : call(found.broker(), request, route);
         };
     }
 
-    /** One call. Its deadline is kept on the loop's clock, which may be a simulated one. */
-    private final class Attempt implements StreamObserver<AskAboutQueueResponse> {
-        private final CoordinatorLocation.Found asked;
-        private final Supplier<CoordinatorLocation> route;
-        private final CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
-        private final long untilMs = loop.clock().nowMs() + ANSWER_WITHIN_MS;
-
-        Attempt(CoordinatorLocation.Found asked, Supplier<CoordinatorLocation> route) {
-            this.asked = asked;
-            this.route = route;
-        }
-
-        CompletableFuture<AskAboutQueueResponse> start(AskAboutQueueRequest request) {
-            Optional<? extends Channel> channel = cluster.channels().apply(asked.broker());
-            if (channel.isEmpty()) {
-                fail("its address is not known");
-                return answer;
-            }
-            ClientCall<AskAboutQueueRequest, AskAboutQueueResponse> call =
-                    channel.get().newCall(QueuePeerServiceGrpc.getAskAboutQueueMethod(), CallOptions.DEFAULT);
-            ClientCalls.asyncUnaryCall(call, request, this);
-            loop.schedule(WATCH_MS, () -> watch(call));
-            return answer;
-        }
-
-        /** A broker that hangs must not delay a question for longer than it keeps the leadership. */
-        private void watch(ClientCall<?, ?> call) {
-            if (answer.isDone()) {
-                return;
-            }
-            if (route.get().equals(asked) && loop.clock().nowMs() < untilMs) {
-                loop.schedule(WATCH_MS, () -> watch(call));
-                return;
-            }
-            fail(route.get().equals(asked) ? ANSWER_WITHIN_MS + " ms have passed" : "it leads no more");
-            call.cancel("no answer is awaited any more", null);
-        }
-
-        @Override
-        public void onNext(AskAboutQueueResponse response) {
-            answer.complete(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            fail(String.valueOf(failure.getMessage()));
-        }
-
-        @Override
-        public void onCompleted() {
-            fail("it ended the call");
-        }
-
-        private void fail(String why) {
-            if (!answer.isDone()) {
-                answer.complete(QueueMessages.refusal(
-                        ErrorCode.UNAVAILABLE, "broker " + asked.broker() + " did not answer: " + why));
-            }
-        }
+    private CompletableFuture<AskAboutQueueResponse> call(
+            BrokerId broker, AskAboutQueueRequest request, Supplier<Destination> route) {
+        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
+        new RoutedCall<>(
+                        loop,
+                        broker,
+                        List.of(new RoutedCall.Awaited<>(route, answer)),
+                        why -> QueueMessages.refusal(why.code(), why.message()))
+                .start(cluster.peers(), QueuePeerServiceGrpc.getAskAboutQueueMethod(), request, answer::complete);
+        return answer;
     }
 }

@@ -3,12 +3,12 @@ package io.lograft.broker.queue.service;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +94,7 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
     }
 
     /** The topics of a queue that has none yet are not known, so only a user who may be its worker chooses for it. */
-    private static Optional<Refusal> refusal(Caller caller, String queue, Collection<String> sources, String name) {
+    private static Optional<Failure> refusal(Caller caller, String queue, Collection<String> sources, String name) {
         return caller.refusal(Operation.WRITE, Resource.topic(name))
                 .or(() -> sources.isEmpty()
                         ? caller.refusal(Operation.READ, Resource.group(queue))
@@ -102,13 +102,13 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
     }
 
     /** Names no topic that the caller may not see. */
-    public static Optional<Refusal> refusalToRead(Caller caller, String queue, Collection<String> topics) {
+    public static Optional<Failure> refusalToRead(Caller caller, String queue, Collection<String> topics) {
         for (String topic : topics) {
-            Optional<Refusal> refusal = caller.refusal(Operation.READ, Resource.topic(topic));
+            Optional<Failure> refusal = caller.refusal(Operation.READ, Resource.topic(topic));
             if (refusal.isPresent()) {
                 return caller.maySee(topic) || !refusal.get().code().isDenial()
                         ? refusal
-                        : Optional.of(new Refusal(
+                        : Optional.of(new Failure(
                                 refusal.get().code(),
                                 caller.identity().principal() + " may not read all topics of queue '" + queue + "'"));
             }

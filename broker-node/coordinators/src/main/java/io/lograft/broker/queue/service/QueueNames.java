@@ -1,9 +1,9 @@
 package io.lograft.broker.queue.service;
 
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.service.GroupCoordination;
+import io.lograft.broker.transport.Destination;
 import io.lograft.model.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param check answers at that broker, and never exceptionally
  */
 public record QueueNames(
-        Function<String, CoordinatorLocation> coordinator, Function<String, CompletableFuture<Existence>> check) {
+        Function<String, Destination> coordinator, Function<String, CompletableFuture<Existence>> check) {
 
     /** The error is NONE for a queue, UNKNOWN_GROUP for a free name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group. */
     public record Existence(ErrorCode error, String message) {

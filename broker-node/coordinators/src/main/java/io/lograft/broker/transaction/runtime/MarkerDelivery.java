@@ -1,11 +1,12 @@
 package io.lograft.broker.transaction.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.transaction.TransactionEffect;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -20,8 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MarkerDelivery implements TransactionCore.Markers {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
-    private static final long PAUSE_MS_MIN = 5;
-    private static final long PAUSE_MS_MAX = 500;
+    private static final Backoff PAUSES = new Backoff(5, 500);
 
     /** After about ten seconds of attempts, the operator is told once. */
     private static final int ATTEMPTS_TO_WARN = 25;
@@ -65,8 +65,7 @@ final class MarkerDelivery implements TransactionCore.Markers {
                     refused.code(),
                     refused.message());
         }
-        long pauseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN << Math.min(failures - 1, Byte.SIZE));
-        loop.schedule(pauseMs, () -> attempt(parcel, failures));
+        loop.schedule(PAUSES.delayMs(failures), () -> attempt(parcel, failures));
     }
 
     private CompletableFuture<TransactionReply> send(TransactionEffect.WriteMarker marker) {
@@ -96,13 +95,12 @@ final class MarkerDelivery implements TransactionCore.Markers {
                                         ErrorCode.UNKNOWN_TOPIC, "it is not certain yet that " + id + " was deleted"));
     }
 
-    private CoordinatorLocation leaderOf(PartitionId id) {
+    private Destination leaderOf(PartitionId id) {
         return cluster.image()
                 .get()
                 .partition(id)
                 .filter(PartitionImage::hasLeader)
-                .<CoordinatorLocation>map(partition -> new CoordinatorLocation.Found(new BrokerId(partition.leader())))
-                .orElseGet(
-                        () -> new CoordinatorLocation.Missing(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"));
+                .<Destination>map(partition -> new Destination.Found(new BrokerId(partition.leader())))
+                .orElseGet(() -> new Destination.Missing(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"));
     }
 }

@@ -1,10 +1,8 @@
 package io.lograft.broker.transaction.runtime;
 
 import io.grpc.BindableService;
-import io.grpc.Channel;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupTransaction;
@@ -22,6 +20,8 @@ import io.lograft.broker.transaction.TransactionEnding;
 import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionSettings;
 import io.lograft.broker.transaction.TransactionShard;
+import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
@@ -34,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -59,7 +58,7 @@ public final class TransactionCoordinators {
             BrokerId self,
             Supplier<ClusterImage> image,
             Supplier<CompletableFuture<Void>> barrier,
-            Function<BrokerId, Optional<? extends Channel>> channels,
+            PeerCalls peers,
             CoordinatorTopic topic,
             CoordinatorTopic groupTopic) {}
 
@@ -89,7 +88,7 @@ public final class TransactionCoordinators {
         this.cluster = cluster;
         EventLoop loop = local.loops().loopFor(0);
         PeerAnswers answers = new PeerAnswers(this::handle, local.partitions(), local.groups());
-        peers = new TransactionPeers(cluster.self(), loop, cluster.channels(), answers);
+        peers = new TransactionPeers(cluster.self(), loop, cluster.peers(), answers);
         peerService = new TransactionPeerApi(answers, loop, cluster.image());
         MarkerDelivery markers = new MarkerDelivery(peers, loop, cluster);
         runtime = new CoordinatorRuntime<>(
@@ -154,7 +153,7 @@ public final class TransactionCoordinators {
         };
     }
 
-    private CoordinatorLocation coordinatorOf(TransactionRequest.Resolve resolve) {
+    private Destination coordinatorOf(TransactionRequest.Resolve resolve) {
         return cluster.topic()
                 .leaderOf(TransactionCore.KIND.partitionOf(
                         resolve, cluster.topic().partitionCount()));

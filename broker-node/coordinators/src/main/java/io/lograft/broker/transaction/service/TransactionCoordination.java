@@ -1,6 +1,5 @@
 package io.lograft.broker.transaction.service;
 
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
@@ -23,6 +22,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.service.ProducerIds;
 import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
@@ -83,10 +83,10 @@ public final class TransactionCoordination {
     }
 
     /** Finds the coordinator of a transactional id, and creates {@code __transaction_state} first if needed. */
-    public CompletableFuture<CoordinatorLocation> find(String transactionalId) {
+    public CompletableFuture<Destination> find(String transactionalId) {
         return check(transactionalId)
-                .map(refused -> CompletableFuture.<CoordinatorLocation>completedFuture(
-                        new CoordinatorLocation.Missing(refused.code(), refused.message())))
+                .map(refused -> CompletableFuture.<Destination>completedFuture(
+                        new Destination.Missing(refused.code(), refused.message())))
                 .orElseGet(() -> coordinators.topic().find(transactionalId));
     }
 

@@ -3,7 +3,6 @@ package io.lograft.broker.access.login;
 import io.lograft.access.Names;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.client.tls.Authorities;
@@ -14,6 +13,7 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Failure;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -167,13 +167,13 @@ public final class BrokerCertificates {
      */
     public Identity identify(SSLSession session, String host) {
         // Asked first, as the metadata may come between the two steps.
-        Optional<Refusal> lackOfMetadata = Gatekeeper.lackOfMetadata(image.get());
+        Optional<Failure> lackOfMetadata = Gatekeeper.lackOfMetadata(image.get());
         try {
             List<X509Certificate> chain = chainOf(session);
             Identity who = identify(chain, host);
             lackOfMetadata
                     .filter(any -> !who.isBroker() && isNamedByVersion(chain))
-                    .ifPresent(Refusal::raise);
+                    .ifPresent(RefusedException::raise);
             return who;
         } catch (CertificateException refused) {
             throw RefusedException.unauthenticated(refused.getMessage());

@@ -1,7 +1,6 @@
 package io.lograft.broker.access.login;
 
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
@@ -37,7 +36,7 @@ final class Desk {
                                     .filter(each -> each.host().equals(host))
                                     .count()
                             >= OF_HOST_MAX) {
-                throw new RefusedException(new Refusal(ErrorCode.BUSY, "too many sign-ins are waiting at this broker"));
+                throw new RefusedException(ErrorCode.BUSY, "too many sign-ins are waiting at this broker");
             }
             waiting.put(key, new Waiting(host, CompletableFuture.supplyAsync(slowly, worker)));
         }

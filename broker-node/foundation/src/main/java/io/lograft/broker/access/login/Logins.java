@@ -5,9 +5,9 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.Failure;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -87,7 +87,7 @@ public final class Logins {
         return CompletableFuture.completedFuture(steps)
                 .thenCompose(Supplier::get)
                 .thenApply(who -> {
-                    gatekeeper.refusalOf(who).ifPresent(Refusal::raise);
+                    gatekeeper.refusalOf(who).ifPresent(RefusedException::raise);
                     return who;
                 })
                 .whenComplete((who, failure) -> {
@@ -100,7 +100,7 @@ public final class Logins {
     }
 
     /** Tells the audit. */
-    public void failed(String protocol, String host, Refusal why) {
+    public void failed(String protocol, String host, Failure why) {
         if (!gatekeeper.lackOfMetadata().equals(Optional.of(why))) {
             gatekeeper
                     .audit()
@@ -179,7 +179,7 @@ public final class Logins {
 
     /** For an unknown user one that no password fits, with the same salt each time. */
     StoredPassword passwordOrDecoy(String user, Scram scram) {
-        gatekeeper.lackOfMetadata().ifPresent(Refusal::raise);
+        gatekeeper.lackOfMetadata().ifPresent(RefusedException::raise);
         StoredPassword decoy = StoredPassword.of(
                 "nobody",
                 scram,

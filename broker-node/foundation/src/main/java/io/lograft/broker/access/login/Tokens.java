@@ -18,9 +18,9 @@ import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.lograft.access.Names;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.net.URL;
 import java.text.ParseException;
 import java.util.HashSet;
@@ -87,11 +87,11 @@ public final class Tokens {
                     Optional.empty());
         } catch (RateLimitReachedException askedJustNow) {
             throw new RefusedException(
-                    new Refusal(
+                    new Failure(
                             ErrorCode.UNAVAILABLE,
                             "the token's key is not among those that its issuer has named; the issuer is asked again within 30 s"));
         } catch (KeySourceException outOfReach) {
-            throw new RefusedException(new Refusal(
+            throw new RefusedException(new Failure(
                     ErrorCode.UNAVAILABLE,
                     "the keys of the token's issuer cannot be fetched: " + outOfReach.getMessage()));
         } catch (ParseException malformed) {

@@ -2,7 +2,6 @@ package io.lograft.broker.log.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.BatchSource;
 import io.lograft.client.core.produce.NamedStops;
@@ -14,6 +13,7 @@ import io.lograft.client.core.produce.SenderConfig;
 import io.lograft.client.core.produce.SenderEffect;
 import io.lograft.client.core.produce.SenderEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.Compression;

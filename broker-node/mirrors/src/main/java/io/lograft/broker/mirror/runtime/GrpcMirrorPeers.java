@@ -1,17 +1,12 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
+import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.BrokerId;
-import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -27,21 +22,18 @@ import io.lograft.wire.RemoteError;
 import io.lograft.wire.WireBytes;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** Asks the brokers of this cluster over gRPC. */
-public record GrpcMirrorPeers(GroupCoordination groups, Function<BrokerId, Optional<? extends Channel>> channels)
-        implements MirrorPeers {
+public record GrpcMirrorPeers(GroupCoordination groups, PeerCalls peers) implements MirrorPeers {
     private static final long REPORT_MS = 2_000;
     private static final long GROUP_MS = 10_000;
 
     @Override
     public CompletableFuture<ReportCopiesResponse> report(BrokerId broker, String mirror) {
         return call(
-                broker,
+                peers,
+                new Destination.Found(broker),
                 MirrorServiceGrpc.getReportCopiesMethod(),
                 ReportCopiesRequest.newBuilder().setName(mirror).build(),
                 REPORT_MS);
@@ -89,40 +81,15 @@ public record GrpcMirrorPeers(GroupCoordination groups, Function<BrokerId, Optio
     }
 
     private <Q, R> CompletableFuture<R> callCoordinator(String group, MethodDescriptor<Q, R> method, Q request) {
-        return groups.find(group).thenCompose(location -> switch (location) {
-            case CoordinatorLocation.Found(BrokerId broker) -> call(broker, method, request, GROUP_MS);
-            case CoordinatorLocation.Missing(ErrorCode code, String message) ->
-                throw new MirrorException(code, message);
-        });
+        return groups.find(group).thenCompose(coordinator -> call(peers, coordinator, method, request, GROUP_MS));
     }
 
-    private <Q, R> CompletableFuture<R> call(
-            BrokerId broker, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
-        Optional<? extends Channel> channel = channels.apply(broker);
-        if (channel.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    new MirrorException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
-        }
-        CompletableFuture<R> answer = new CompletableFuture<>();
-        // The call is this broker's own, also if it follows from the answer to another call.
-        Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
-                channel.get().newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)),
-                request,
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(R value) {
-                        answer.complete(value);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        RemoteError error = GrpcErrors.of(failure);
-                        answer.completeExceptionally(new MirrorException(error.code(), error.message()));
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                }));
-        return answer;
+    /** Fails with a {@link MirrorException}. */
+    static <Q, R> CompletableFuture<R> call(
+            PeerCalls peers, Destination destination, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        return peers.askAsBroker(destination, method, request, timeoutMs).exceptionally(failure -> {
+            RemoteError error = GrpcErrors.of(failure);
+            throw new MirrorException(error.code(), error.message());
+        });
     }
 }

@@ -1,7 +1,5 @@
 package io.lograft.broker.mirror.runtime;
 
-import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.SourceCluster;
@@ -9,6 +7,7 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.read.ReadSource;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.Mirror;
@@ -16,15 +15,10 @@ import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.control.MirrorRules;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.BrokerId;
-import io.lograft.model.ErrorCode;
-import io.lograft.wire.GrpcErrors;
-import io.lograft.wire.RemoteError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -42,7 +36,7 @@ public record MirrorContext(
         PartitionRegistry partitions,
         ReadSource records,
         MirrorPeers peers,
-        Function<BrokerId, Optional<? extends Channel>> channels,
+        PeerCalls brokers,
         Function<Mirror.Source, SourceCluster> sources,
         Settings settings,
         Clock clock,
@@ -115,19 +109,6 @@ public record MirrorContext(
             return future.join();
         } catch (CompletionException failed) {
             throw MirrorException.of(failed);
-        }
-    }
-
-    /** Makes a blocking call to a broker, which may be this one. */
-    <R> R call(BrokerId broker, Function<Channel, R> call) {
-        Channel channel = channels.apply(broker)
-                .orElseThrow(
-                        () -> new MirrorException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
-        try {
-            return call.apply(channel);
-        } catch (StatusRuntimeException failed) {
-            RemoteError error = GrpcErrors.of(failed);
-            throw new MirrorException(error.code(), error.message());
         }
     }
 }

@@ -6,6 +6,7 @@ import io.lograft.broker.mirror.SourceAnswer;
 import io.lograft.broker.mirror.SourceBatches;
 import io.lograft.broker.mirror.SourceCluster;
 import io.lograft.broker.mirror.SourceView;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.TopicRules;
@@ -21,7 +22,6 @@ import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Compares the records of a partition with the source's, at the partition's leader and for a few seconds. It leaves out
@@ -54,11 +54,12 @@ record Verification(MirrorContext context, VerifyMirrorRequest request) {
         if (request.getRelayed() || !partition.hasLeader()) {
             throw new MirrorException(ErrorCode.LEADER_NOT_AVAILABLE, name() + " has no leader now");
         }
-        return context.call(
-                new BrokerId(partition.leader()),
-                channel -> MirrorServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(RELAY_MS, TimeUnit.MILLISECONDS)
-                        .verifyMirror(request.toBuilder().setRelayed(true).build()));
+        return MirrorContext.await(GrpcMirrorPeers.call(
+                context.brokers(),
+                new Destination.Found(new BrokerId(partition.leader())),
+                MirrorServiceGrpc.getVerifyMirrorMethod(),
+                request.toBuilder().setRelayed(true).build(),
+                RELAY_MS));
     }
 
     private VerifyMirrorResponse compare(Mirror mirror, TopicLink link, OwnLog log, SourceCluster source) {

@@ -7,9 +7,10 @@ import static io.lograft.access.Operation.READ;
 import com.google.protobuf.ByteString;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.api.Failures;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.CommitOffsetsResponse;
 import io.lograft.proto.v1.CommittedOffset;
@@ -175,8 +176,8 @@ final class BatchChecks {
     static void fetchOffsets(Judging<FetchOffsetsResponse> call, FetchOffsetsRequest request) {
         Set<ByteString> allowed = new HashSet<>();
         for (ByteString topic : request.getNeededTopicIdsList()) {
-            Optional<Refusal> refusal = refusal(call, DESCRIBE, topic);
-            refusal.filter(why -> why.code().isDenial()).ifPresent(Refusal::raise);
+            Optional<Failure> refusal = refusal(call, DESCRIBE, topic);
+            refusal.filter(why -> why.code().isDenial()).ifPresent(RefusedException::raise);
             if (refusal.isEmpty()) {
                 allowed.add(topic);
             }
@@ -189,11 +190,11 @@ final class BatchChecks {
                 .build());
     }
 
-    static Optional<Refusal> refusal(Judging<?> call, Operation operation, ByteString topicId) {
+    static Optional<Failure> refusal(Judging<?> call, Operation operation, ByteString topicId) {
         try {
             return call.caller().refusal(operation, WireBytes.topicId(topicId));
         } catch (IllegalArgumentException malformed) {
-            return Optional.of(new Refusal(ErrorCode.INVALID_REQUEST, malformed.getMessage()));
+            return Optional.of(new Failure(ErrorCode.INVALID_REQUEST, malformed.getMessage()));
         }
     }
 }

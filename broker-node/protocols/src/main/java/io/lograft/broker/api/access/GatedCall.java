@@ -13,12 +13,12 @@ import io.lograft.access.Quota;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.QuotaHold;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.Callers;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -193,7 +193,7 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
     private void hold() {
         sendNotice();
         if (isDeadlineNear()) {
-            end(new Refusal(
+            end(new Failure(
                     ErrorCode.BUSY,
                     "a quota of " + judging.caller().identity().principal() + " is used up for "
                             + judging.caller().delayMs(quota()) + " ms"));
@@ -278,9 +278,9 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         events.execute(() -> {
             if (isServed() && !isFinished) {
                 Optional<String> lapse = isWayOpen.getAsBoolean()
-                        ? judging.lapse().map(Refusal::message)
+                        ? judging.lapse().map(Failure::message)
                         : Optional.of("plaintext is no longer accepted");
-                lapse.ifPresent(why -> end(new Refusal(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
+                lapse.ifPresent(why -> end(new Failure(ErrorCode.UNAVAILABLE, "the call was ended: " + why)));
             }
         });
     }
@@ -290,11 +290,11 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
             end(refused.refusal());
         } else {
             LOG.error("a call of {} failed", getMethodDescriptor().getFullMethodName(), failure);
-            end(new Refusal(ErrorCode.INTERNAL, "the call failed in the broker"));
+            end(new Failure(ErrorCode.INTERNAL, "the call failed in the broker"));
         }
     }
 
-    void end(Refusal refusal) {
+    void end(Failure refusal) {
         StatusRuntimeException failure = GrpcErrors.exception(refusal.code(), refusal.message());
         end(failure.getStatus(), failure.getTrailers());
     }

@@ -12,7 +12,6 @@ import io.grpc.ServerTransportFilter;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.BrokerCertificates;
@@ -27,6 +26,7 @@ import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.wire.CallHeaders;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -128,14 +128,14 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         GatedCall<Q, R> gated = new GatedCall<>(call, rule, usage, leaderWaits, timers, isWayOpen, open::remove);
         open.add(gated);
         if (!isWayOpen.getAsBoolean()) {
-            gated.end(new Refusal(
+            gated.end(new Failure(
                     ErrorCode.UNAVAILABLE,
                     "this broker has security.mode=required, and accepts no plaintext from broker "
                             + claimed.getAsInt()));
             return gated.listener();
         }
         if (gatekeeper.lackOfMetadata().isPresent() && !StartingCalls.isServed(method)) {
-            gated.end(new Refusal(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
+            gated.end(new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
             return gated.listener();
         }
         logins.admit(
@@ -186,7 +186,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             }
             seat.signIn(who).ifPresent(why -> {
                 seat.close();
-                new Refusal(ErrorCode.BUSY, why).raise();
+                throw new RefusedException(ErrorCode.BUSY, why);
             });
         });
         return who;

@@ -3,8 +3,9 @@ package io.lograft.broker.api.access;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.Rights;
+import io.lograft.model.Failure;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -35,12 +36,12 @@ final class Judging<R> {
 
     /** Ends the call without this right. */
     void demand(Operation operation, Resource resource) {
-        caller.refusal(operation, resource).ifPresent(Refusal::raise);
+        caller.refusal(operation, resource).ifPresent(RefusedException::raise);
     }
 
     /** The same for a change, whose request the audit log shows. */
     void demand(Operation operation, Resource resource, Object request) {
-        caller.refusal(operation, resource, () -> RequestDetails.of(request)).ifPresent(Refusal::raise);
+        caller.refusal(operation, resource, () -> RequestDetails.of(request)).ifPresent(RefusedException::raise);
     }
 
     /** The call goes on reading this without further requests, so it ends when the right does. */
@@ -52,7 +53,7 @@ final class Judging<R> {
 
     /** Only the first request of a stream has the producer's name, so the call ends when the right to it does. */
     void writesAs(String name) {
-        caller.refusalToWriteAs(name).ifPresent(Refusal::raise);
+        caller.refusalToWriteAs(name).ifPresent(RefusedException::raise);
         producerName = producerName.or(() -> Optional.of(name));
     }
 
@@ -101,7 +102,7 @@ final class Judging<R> {
     }
 
     /** Why the call may not go on. */
-    Optional<Refusal> lapse() {
+    Optional<Failure> lapse() {
         Rights now = caller.gatekeeper().rights();
         boolean haveRightsChanged = !now.equals(judgedBy);
         judgedBy = now;
@@ -110,7 +111,7 @@ final class Judging<R> {
                 .or(() -> haveRightsChanged ? lostRight() : Optional.empty());
     }
 
-    private Optional<Refusal> lostRight() {
+    private Optional<Failure> lostRight() {
         return read.stream()
                 .flatMap(resource -> caller.refusal(Operation.READ, resource).stream())
                 .findFirst()

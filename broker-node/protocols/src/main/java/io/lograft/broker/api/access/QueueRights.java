@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.proto.v1.CommandQueueRequest;
 import io.lograft.proto.v1.CommandQueueResponse;
 import io.lograft.proto.v1.CreateQueueRequest;
@@ -122,6 +122,6 @@ final class QueueRights {
     }
 
     private static void demand(Judging<?> call, Operation operation, ByteString topicId) {
-        BatchChecks.refusal(call, operation, topicId).ifPresent(Refusal::raise);
+        BatchChecks.refusal(call, operation, topicId).ifPresent(RefusedException::raise);
     }
 }

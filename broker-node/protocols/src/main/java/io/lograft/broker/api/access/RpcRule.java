@@ -8,7 +8,7 @@ import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
@@ -141,7 +141,7 @@ final class RpcRule<Q, R> {
         caller.gatekeeper()
                 .audit()
                 .write(Audit.Event.DENIED, caller.identity(), "request", caller.request(), "reason", reason);
-        new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, reason).raise();
+        throw new RefusedException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, reason);
     }
 
     /**
@@ -171,8 +171,8 @@ final class RpcRule<Q, R> {
     private static void checkCounts(Message request) {
         for (Descriptors.FieldDescriptor field : request.getDescriptorForType().getFields()) {
             if (field.isRepeated() && request.getRepeatedFieldCount(field) > ITEMS_MAX) {
-                new Refusal(ErrorCode.INVALID_REQUEST, field.getName() + " has more than " + ITEMS_MAX + " items")
-                        .raise();
+                throw new RefusedException(
+                        ErrorCode.INVALID_REQUEST, field.getName() + " has more than " + ITEMS_MAX + " items");
             }
         }
     }

@@ -14,7 +14,7 @@ import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Mutations;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
@@ -162,7 +162,7 @@ final class RpcRules {
                 .onGroup(Operation.DELETE, DeleteOffsetsRequest::getGroupId)
                 .checks((call, request) -> request.getPartitionsList()
                         .forEach(topic -> BatchChecks.refusal(call, READ, topic.getTopicId())
-                                .ifPresent(Refusal::raise)));
+                                .ifPresent(RefusedException::raise)));
     }
 
     private static void queues() {
@@ -214,7 +214,7 @@ final class RpcRules {
                 .shows(TransactionRights::aborted);
         users(TransactionServiceGrpc.getListOpenTransactionsMethod())
                 .checks((call, request) -> BatchChecks.refusal(call, DESCRIBE, request.getTopicId())
-                        .ifPresent(Refusal::raise))
+                        .ifPresent(RefusedException::raise))
                 .shows(TransactionRights::open);
         users(LogServiceGrpc.getTransactMethod())
                 .onTransactionalId(WRITE, TransactRequest::getTransactionalId)

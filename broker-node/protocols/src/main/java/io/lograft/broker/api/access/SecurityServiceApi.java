@@ -10,11 +10,11 @@ import io.lograft.access.StoredPassword;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.NearMisses;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.Rights;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.AlterAccessRequest;
@@ -28,7 +28,6 @@ import io.lograft.proto.v1.ExplainAccessRequest;
 import io.lograft.proto.v1.ExplainAccessResponse;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.wire.AccessItems;
-import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -54,7 +53,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         List<AccessEntry> put = valid(() -> AccessItems.entries(request.getPutList()));
         List<AccessEntry> remove = valid(() -> AccessItems.entries(request.getRemoveList()));
         if (put.isEmpty() && remove.isEmpty()) {
-            answer(client, AlterAccessResponse.getDefaultInstance());
+            Responder.answer(client, AlterAccessResponse.getDefaultInstance());
             return;
         }
         for (AccessEntry entry : put) {
@@ -62,29 +61,26 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
                 address(rule.host());
             }
         }
-        changes.alter(Callers.current().orElseThrow(), put, remove).thenAccept(reply -> {
-            if (reply.isOk()) {
-                answer(client, AlterAccessResponse.getDefaultInstance());
-            } else {
-                client.onError(GrpcErrors.exception(reply.error(), reply.message()));
-            }
-        });
+        Responder.answerLater(
+                client,
+                changes.alter(Callers.current().orElseThrow(), put, remove)
+                        .thenApply(reply -> Responder.unlessRefused(reply, AlterAccessResponse.getDefaultInstance())));
     }
 
     @Override
     public void describeAccess(DescribeAccessRequest request, StreamObserver<DescribeAccessResponse> client) {
-        gatekeeper.lackOfMetadata().ifPresent(Refusal::raise);
+        gatekeeper.lackOfMetadata().ifPresent(RefusedException::raise);
         DescribeAccessResponse.Builder response = DescribeAccessResponse.newBuilder();
         for (AccessEntry entry : gatekeeper.image().access().values()) {
             response.addItems(
                     AccessItems.item(entry instanceof StoredPassword password ? password.withoutSecrets() : entry));
         }
-        answer(client, response.build());
+        Responder.answer(client, response.build());
     }
 
     @Override
     public void explainAccess(ExplainAccessRequest request, StreamObserver<ExplainAccessResponse> client) {
-        gatekeeper.lackOfMetadata().ifPresent(Refusal::raise);
+        gatekeeper.lackOfMetadata().ifPresent(RefusedException::raise);
         String host = request.getHost().isEmpty()
                 ? Callers.current().orElseThrow().identity().host()
                 : address(request.getHost());
@@ -108,7 +104,7 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
         } else if (isFreeName && !verdict.isAllowed()) {
             reason = "no ACL allows transactions with this id; but " + FREE_NAME;
         }
-        answer(
+        Responder.answer(
                 client,
                 ExplainAccessResponse.newBuilder()
                         .setAllowed(verdict.isAllowed() || isAllowedAsName)
@@ -120,10 +116,10 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
 
     @Override
     public void describeSecurity(DescribeSecurityRequest request, StreamObserver<DescribeSecurityResponse> client) {
-        survey.get()
-                .thenAccept(brokers -> answer(
-                        client,
-                        DescribeSecurityResponse.newBuilder()
+        Responder.answerLater(
+                client,
+                survey.get()
+                        .thenApply(brokers -> DescribeSecurityResponse.newBuilder()
                                 .addAllBrokers(brokers)
                                 .build()));
     }
@@ -145,11 +141,6 @@ public final class SecurityServiceApi extends SecurityServiceGrpc.SecurityServic
 
     /** The gate ends the call with it. */
     private static RefusedException invalid(String why) {
-        return new RefusedException(new Refusal(ErrorCode.INVALID_REQUEST, why));
-    }
-
-    private static <R> void answer(StreamObserver<R> client, R response) {
-        client.onNext(response);
-        client.onCompleted();
+        return new RefusedException(ErrorCode.INVALID_REQUEST, why);
     }
 }

@@ -6,8 +6,9 @@ import static io.lograft.access.Operation.WRITE;
 
 import com.google.protobuf.ByteString;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.api.Failures;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.AppendAtOffsetRequest;
 import io.lograft.proto.v1.AppendAtOffsetResponse;
 import io.lograft.proto.v1.FetchOneRequest;
@@ -67,14 +68,14 @@ final class StreamChecks {
     static void append(Judging<AppendAtOffsetResponse> call, AppendAtOffsetRequest request) {
         BatchChecks.refusal(call, WRITE, request.getTopicId())
                 .or(() -> BatchChecks.refusal(call, ALTER, request.getTopicId()))
-                .ifPresent(Refusal::raise);
+                .ifPresent(RefusedException::raise);
     }
 
     static FetchRequest fetch(Judging<FetchResponse> call, FetchRequest request) {
         FetchRequest.Builder allowed = request.toBuilder().clearAssign();
         FetchResponse.Builder refused = FetchResponse.newBuilder();
         for (FetchPosition position : request.getAssignList()) {
-            Optional<Refusal> refusal = BatchChecks.refusal(call, READ, position.getTopicId());
+            Optional<Failure> refusal = BatchChecks.refusal(call, READ, position.getTopicId());
             if (refusal.isPresent()) {
                 refused.addPartitionsBuilder()
                         .setTopicId(position.getTopicId())

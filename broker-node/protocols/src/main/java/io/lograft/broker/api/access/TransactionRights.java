@@ -3,7 +3,7 @@ package io.lograft.broker.api.access;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.proto.v1.AbortTransactionResponse;
 import io.lograft.proto.v1.AddToTransactionRequest;
 import io.lograft.proto.v1.CommitInTransactionRequest;
@@ -30,7 +30,7 @@ final class TransactionRights {
     static void add(Judging<?> call, AddToTransactionRequest request) {
         request.getPartitionsList()
                 .forEach(topic -> BatchChecks.refusal(call, Operation.WRITE, topic.getTopicId())
-                        .ifPresent(Refusal::raise));
+                        .ifPresent(RefusedException::raise));
         request.getGroupIdsList().forEach(group -> call.demand(Operation.READ, Resource.group(group)));
     }
 
@@ -40,7 +40,7 @@ final class TransactionRights {
         request.getCommit()
                 .getOffsetsList()
                 .forEach(offset -> BatchChecks.refusal(call, Operation.READ, offset.getTopicId())
-                        .ifPresent(Refusal::raise));
+                        .ifPresent(RefusedException::raise));
     }
 
     static void transact(Judging<?> call, TransactRequest request) {

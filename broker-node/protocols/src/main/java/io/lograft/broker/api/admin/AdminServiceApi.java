@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.quorum.QuorumAdmin;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandBatch;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.TopicChanges;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.control.TopicRules;
@@ -44,7 +46,6 @@ import io.lograft.proto.v1.ReassignPartitionsResponse;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TopicResult;
 import io.lograft.proto.v1.TransferMetadataLeadershipRequest;
-import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -267,7 +268,7 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             }
         }
         if (why != null) {
-            client.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, why));
+            Responder.refuse(client, ErrorCode.INVALID_REQUEST, why);
         }
         return why != null;
     }
@@ -289,14 +290,6 @@ public final class AdminServiceApi extends AdminServiceGrpc.AdminServiceImplBase
             List<CompletableFuture<TopicResult>> results,
             StreamObserver<T> client,
             Function<List<TopicResult>, T> response) {
-        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)).whenComplete((done, failure) -> {
-            if (failure != null) {
-                client.onError(GrpcErrors.exception(ErrorCode.INTERNAL, "a command failed: " + failure.getMessage()));
-                return;
-            }
-            client.onNext(
-                    response.apply(results.stream().map(CompletableFuture::join).toList()));
-            client.onCompleted();
-        });
+        Responder.answerLater(client, Futures.all(results).thenApply(response));
     }
 }

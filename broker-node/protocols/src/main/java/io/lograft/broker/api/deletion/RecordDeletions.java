@@ -1,12 +1,14 @@
 package io.lograft.broker.api.deletion;
 
-import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.admin.AdminServiceApi;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.LeaderDeletions;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
@@ -19,7 +21,6 @@ import io.lograft.proto.v1.DeleteRecordsRequest;
 import io.lograft.proto.v1.DeleteRecordsResponse;
 import io.lograft.proto.v1.RecordDeletion;
 import io.lograft.proto.v1.RecordDeletionResult;
-import io.lograft.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,8 +29,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Deletes the oldest records of partitions: of those that are led here, and by asking the other leaders, each of them
@@ -44,21 +43,19 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
 
     private final ClusterState state;
     private final LeaderDeletions here;
-    private final Function<BrokerId, Optional<? extends Channel>> channels;
+    private final PeerCalls peers;
 
-    /** Asks other leaders over these channels. */
-    public RecordDeletions(
-            ClusterState state, LeaderDeletions here, Function<BrokerId, Optional<? extends Channel>> channels) {
+    public RecordDeletions(ClusterState state, LeaderDeletions here, PeerCalls peers) {
         this.state = state;
         this.here = here;
-        this.channels = channels;
+        this.peers = peers;
     }
 
     @Override
     public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> client) {
         String wrong = problem(request);
         if (wrong != null) {
-            client.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, wrong));
+            Responder.refuse(client, ErrorCode.INVALID_REQUEST, wrong);
             return;
         }
         long timeoutMs = request.getTimeoutMs() == 0 ? TIMEOUT_MS : request.getTimeoutMs();
@@ -70,16 +67,12 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
             start(new Asked(deletion, result), request.getOwnPartitionsOnly(), timeoutMs, others);
         }
         others.forEach((leader, asked) -> ask(leader, asked, timeoutMs));
-        CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)).whenComplete((done, failure) -> {
-            if (failure != null) {
-                client.onError(GrpcErrors.exception(ErrorCode.INTERNAL, "a deletion failed: " + failure.getMessage()));
-                return;
-            }
-            DeleteRecordsResponse.Builder response = DeleteRecordsResponse.newBuilder();
-            results.forEach(result -> response.addResults(result.join()));
-            client.onNext(response.build());
-            client.onCompleted();
-        });
+        Responder.answerLater(
+                client,
+                Futures.all(results)
+                        .thenApply(all -> DeleteRecordsResponse.newBuilder()
+                                .addAllResults(all)
+                                .build()));
     }
 
     /** One part of a request, and where its result goes. */
@@ -164,8 +157,7 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
     }
 
     private void ask(BrokerId leader, List<Asked> all, long timeoutMs) {
-        Optional<? extends Channel> channel = channels.apply(leader);
-        if (channel.isEmpty()) {
+        if (peers.channelTo(leader).isEmpty()) {
             all.forEach(asked -> asked.refuse(
                     ErrorCode.LEADER_NOT_AVAILABLE, "the address of broker " + leader + ", the leader, is unknown"));
             return;
@@ -175,27 +167,22 @@ public final class RecordDeletions implements AdminServiceApi.Deletion {
                 .setTimeoutMs((int) timeoutMs)
                 .setOwnPartitionsOnly(true)
                 .build();
-        AdminServiceGrpc.newStub(channel.get())
-                .withDeadlineAfter(timeoutMs + ANSWER_MS, TimeUnit.MILLISECONDS)
-                .deleteRecords(request, new StreamObserver<>() {
-                    @Override
-                    public void onNext(DeleteRecordsResponse response) {
-                        for (int i = 0; i < Math.min(all.size(), response.getResultsCount()); i++) {
-                            all.get(i).result().complete(response.getResults(i));
+        var unused = peers.ask(leader, AdminServiceGrpc.getDeleteRecordsMethod(), request, timeoutMs + ANSWER_MS)
+                .whenComplete((response, failure) -> {
+                    for (int i = 0; i < all.size(); i++) {
+                        Asked asked = all.get(i);
+                        if (failure != null) {
+                            asked.refuse(
+                                    ErrorCode.OUTCOME_UNKNOWN,
+                                    "broker " + leader + ", the leader, does not answer: "
+                                            + Status.fromThrowable(failure).getCode());
+                        } else if (i < response.getResultsCount()) {
+                            asked.result().complete(response.getResults(i));
+                        } else {
+                            asked.refuse(
+                                    ErrorCode.OUTCOME_UNKNOWN,
+                                    "broker " + leader + " did not answer for " + asked.name());
                         }
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        String why = "broker " + leader + ", the leader, does not answer: "
-                                + Status.fromThrowable(failure).getCode();
-                        all.forEach(asked -> asked.refuse(ErrorCode.OUTCOME_UNKNOWN, why));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        all.forEach(asked -> asked.refuse(
-                                ErrorCode.OUTCOME_UNKNOWN, "broker " + leader + " did not answer for " + asked.name()));
                     }
                 });
     }

@@ -2,16 +2,18 @@ package io.lograft.broker.api.group;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.api.ClusterFacts;
-import io.lograft.broker.coordinator.CoordinatorLocation;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.Callers;
-import io.lograft.model.BrokerId;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.CommitOffsetsResponse;
@@ -39,10 +41,8 @@ import io.lograft.proto.v1.ListGroupsRequest;
 import io.lograft.proto.v1.ListGroupsResponse;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.SyncGroupResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -73,26 +73,13 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
 
     @Override
     public void findCoordinator(FindCoordinatorRequest request, StreamObserver<FindCoordinatorResponse> client) {
-        var unused = coordination.find(request.getGroupId()).thenAccept(coordinator -> {
-            switch (coordinator) {
-                case CoordinatorLocation.Found found -> replyWithCoordinator(found.broker(), client);
-                case CoordinatorLocation.Missing missing ->
-                    client.onError(GrpcErrors.exception(missing.code(), missing.message()));
-            }
-        });
-    }
-
-    private void replyWithCoordinator(BrokerId broker, StreamObserver<FindCoordinatorResponse> client) {
-        Optional<BrokerEndpoint> endpoint = facts.endpoint(broker);
-        if (endpoint.isEmpty()) {
-            client.onError(GrpcErrors.exception(
-                    ErrorCode.COORDINATOR_NOT_AVAILABLE, "the address of broker " + broker + " is unknown"));
-            return;
-        }
-        client.onNext(FindCoordinatorResponse.newBuilder()
-                .setCoordinator(endpoint.get())
-                .build());
-        client.onCompleted();
+        Responder.answerLater(
+                client,
+                coordination
+                        .find(request.getGroupId())
+                        .thenApply(coordinator -> FindCoordinatorResponse.newBuilder()
+                                .setCoordinator(facts.coordinatorAt(coordinator))
+                                .build()));
     }
 
     @Override
@@ -173,41 +160,32 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             Supplier<R> request,
             BiFunction<R, CompletableFuture<Void>, CompletableFuture<GroupReply>> handler,
             BiFunction<R, GroupReply, A> response) {
-        R asked;
-        try {
-            asked = request.get();
-        } catch (IllegalArgumentException malformed) {
-            client.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, malformed.getMessage()));
-            return;
-        }
-        ServerCallStreamObserver<A> call = (ServerCallStreamObserver<A>) client;
         CompletableFuture<Void> gone = new CompletableFuture<>();
-        call.setOnCancelHandler(() -> gone.complete(null));
-        var unused = handler.apply(asked, gone).thenAccept(reply -> {
-            if (reply instanceof GroupReply.Refused refused) {
-                call.onError(GrpcErrors.exception(refused.code(), refused.message()));
-            } else {
-                call.onNext(response.apply(asked, reply));
-                call.onCompleted();
-            }
+        ((ServerCallStreamObserver<A>) client).setOnCancelHandler(() -> gone.complete(null));
+        Responder.serve(client, () -> {
+            R asked = request.get();
+            return handler.apply(asked, gone).thenApply(reply -> {
+                if (reply instanceof GroupReply.Refused refused) {
+                    throw new RefusedException(refused.code(), refused.message());
+                }
+                return response.apply(asked, reply);
+            });
         });
     }
 
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> client) {
-        ServerCallStreamObserver<ListGroupsResponse> call = (ServerCallStreamObserver<ListGroupsResponse>) client;
-        call.setOnCancelHandler(() -> {});
-        var unused = coordinators.list().whenComplete((groups, failure) -> {
-            if (failure != null) {
-                call.onError(GrpcErrors.exception(
+        Responder.answerLater(
+                client,
+                coordinators
+                        .list()
+                        .thenApply(groups -> ListGroupsResponse.newBuilder()
+                                .addAllGroups(groups.stream()
+                                        .map(GroupResponses::summary)
+                                        .toList())
+                                .build()),
+                failure -> new Failure(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE, "not all groups can be listed now: " + failure));
-                return;
-            }
-            ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
-            groups.forEach(group -> response.addGroups(GroupResponses.summary(group)));
-            call.onNext(response.build());
-            call.onCompleted();
-        });
     }
 
     @Override
@@ -257,13 +235,13 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
             Function<String, GroupRequest> request,
             Function<List<GroupDescription>, A> response) {
         if (groupIds.isEmpty() || groupIds.size() > GROUPS_MAX) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.INVALID_REQUEST,
-                    groupIds.size() + " groups in one request, 1 to " + GROUPS_MAX + " are allowed"));
+                    groupIds.size() + " groups in one request, 1 to " + GROUPS_MAX + " are allowed");
             return;
         }
-        ServerCallStreamObserver<A> call = (ServerCallStreamObserver<A>) client;
-        call.setOnCancelHandler(() -> {});
+
         BrokerEndpoint self = facts.endpoint(state.self()).orElseGet(BrokerEndpoint::getDefaultInstance);
         List<CompletableFuture<GroupDescription>> parts = new ArrayList<>();
         for (String groupId : groupIds) {
@@ -271,10 +249,6 @@ public final class GroupServiceApi extends GroupServiceGrpc.GroupServiceImplBase
                     .handle(request.apply(groupId), new CompletableFuture<>())
                     .thenApply(reply -> GroupResponses.description(groupId, reply, self)));
         }
-        CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenRun(() -> {
-            call.onNext(
-                    response.apply(parts.stream().map(CompletableFuture::join).toList()));
-            call.onCompleted();
-        });
+        Responder.answerLater(client, Futures.all(parts).thenApply(response));
     }
 }

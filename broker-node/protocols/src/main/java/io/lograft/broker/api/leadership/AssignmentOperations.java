@@ -4,10 +4,11 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.transport.Responder;
 import io.lograft.proto.v1.ReassignPartitionsRequest;
 import io.lograft.proto.v1.ReassignPartitionsResponse;
 import io.lograft.proto.v1.ReassignmentResult;
-import io.lograft.wire.GrpcErrors;
+import java.util.concurrent.CompletableFuture;
 
 /** Other replicas for partitions, on behalf of administrators. Safe for use by several threads. */
 public final class AssignmentOperations implements AdminServiceApi.Assignment {
@@ -20,22 +21,18 @@ public final class AssignmentOperations implements AdminServiceApi.Assignment {
     @Override
     public void reassignPartitions(
             ReassignPartitionsRequest request, StreamObserver<ReassignPartitionsResponse> client) {
-        var unused = changes.reassign(
-                        request.getTargetsList().stream()
-                                .map(target -> new PartitionChanges.Target(
-                                        target.getTopic(), target.getPartition(), target.getReplicasList()))
-                                .toList(),
-                        request.getThrottleBytesPerSecond(),
-                        request.getValidateOnly())
-                .thenAccept(outcome -> answer(outcome, client));
+        CompletableFuture<PartitionChanges.Outcome> outcome = changes.reassign(
+                request.getTargetsList().stream()
+                        .map(target -> new PartitionChanges.Target(
+                                target.getTopic(), target.getPartition(), target.getReplicasList()))
+                        .toList(),
+                request.getThrottleBytesPerSecond(),
+                request.getValidateOnly());
+        Responder.answerLater(client, outcome.thenApply(AssignmentOperations::response));
     }
 
-    private static void answer(PartitionChanges.Outcome outcome, StreamObserver<ReassignPartitionsResponse> client) {
-        if (!outcome.whole().isOk()) {
-            client.onError(GrpcErrors.exception(
-                    outcome.whole().error(), outcome.whole().message()));
-            return;
-        }
+    private static ReassignPartitionsResponse response(PartitionChanges.Outcome outcome) {
+        Responder.check(outcome.whole());
         ReassignPartitionsResponse.Builder response = ReassignPartitionsResponse.newBuilder();
         outcome.partitions().forEach((partition, reply) -> {
             ReassignmentResult.Builder result =
@@ -44,7 +41,6 @@ public final class AssignmentOperations implements AdminServiceApi.Assignment {
                 result.setFailure(Failures.of(reply));
             }
         });
-        client.onNext(response.build());
-        client.onCompleted();
+        return response.build();
     }
 }

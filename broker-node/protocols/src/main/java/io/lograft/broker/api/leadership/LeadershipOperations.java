@@ -6,6 +6,8 @@ import io.lograft.broker.api.admin.AdminServiceApi;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.PartitionChanges;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.ElectionKind;
@@ -28,7 +30,6 @@ import io.lograft.proto.v1.ElectLeadersResponse;
 import io.lograft.proto.v1.ElectionResult;
 import io.lograft.proto.v1.ForgetBrokerRequest;
 import io.lograft.proto.v1.ForgetBrokerResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -59,12 +60,14 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     public void electLeaders(ElectLeadersRequest request, StreamObserver<ElectLeadersResponse> client) {
         Optional<ElectionKind> election = election(request);
         if (election.isEmpty()) {
-            client.onError(GrpcErrors.exception(
-                    ErrorCode.INVALID_REQUEST, "type is " + request.getType() + ", not a type of election"));
+            Responder.refuse(
+                    client, ErrorCode.INVALID_REQUEST, "type is " + request.getType() + ", not a type of election");
             return;
         }
-        var unused = changes.elect(request.getTopic(), request.getPartitionsList(), election.get())
-                .thenAccept(outcome -> answer(request.getTopic(), outcome, client));
+        Responder.answerLater(
+                client,
+                changes.elect(request.getTopic(), request.getPartitionsList(), election.get())
+                        .thenApply(outcome -> response(request.getTopic(), outcome)));
     }
 
     private static Optional<ElectionKind> election(ElectLeadersRequest request) {
@@ -75,12 +78,8 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
         };
     }
 
-    private void answer(String topic, PartitionChanges.Outcome outcome, StreamObserver<ElectLeadersResponse> client) {
-        if (!outcome.whole().isOk()) {
-            client.onError(GrpcErrors.exception(
-                    outcome.whole().error(), outcome.whole().message()));
-            return;
-        }
+    private ElectLeadersResponse response(String topic, PartitionChanges.Outcome outcome) {
+        Responder.check(outcome.whole());
         List<PartitionImage> now =
                 state.image().topic(topic).map(TopicImage::partitions).orElse(List.of());
         ElectLeadersResponse.Builder response = ElectLeadersResponse.newBuilder();
@@ -95,8 +94,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                 result.setFailure(Failures.of(reply));
             }
         });
-        client.onNext(response.build());
-        client.onCompleted();
+        return response.build();
     }
 
     // ---- draining
@@ -105,32 +103,26 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     public void drainBroker(DrainBrokerRequest request, StreamObserver<DrainBrokerResponse> client) {
         Optional<BrokerImage> broker = broker(request.getBrokerId());
         if (broker.isEmpty()) {
-            client.onError(GrpcErrors.exception(
-                    ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + request.getBrokerId()));
+            client.onError(PeerCalls.unknown(request.getBrokerId()));
             return;
         }
         BrokerRef ref = broker.get().ref();
         LOG.info("draining broker {} at an operator's request", ref);
-        var unused = controller
-                .submit(new MetadataCommand.DrainBroker(ref, true))
-                .thenAccept(reply -> {
-                    if (!reply.isOk()) {
-                        client.onError(GrpcErrors.exception(reply.error(), reply.message()));
-                        return;
-                    }
-                    ClusterImage image = state.image();
-                    client.onNext(DrainBrokerResponse.newBuilder()
-                            .setBrokerEpoch(ref.epoch())
-                            .setPartitionsChanged(
-                                    reply.result() instanceof CommandReply.PartitionsChanged changed
-                                            ? changed.count()
-                                            : 0)
-                            .setLeadershipsLeft(count(image, partition -> partition.isLedBy(ref.id())))
-                            .setInSyncLeft(
-                                    count(image, partition -> partition.isr().contains(ref.id())))
-                            .build());
-                    client.onCompleted();
-                });
+        Responder.answerLater(
+                client,
+                controller.submit(new MetadataCommand.DrainBroker(ref, true)).thenApply(reply -> drained(ref, reply)));
+    }
+
+    private DrainBrokerResponse drained(BrokerRef ref, CommandReply reply) {
+        Responder.check(reply);
+        ClusterImage image = state.image();
+        return DrainBrokerResponse.newBuilder()
+                .setBrokerEpoch(ref.epoch())
+                .setPartitionsChanged(
+                        reply.result() instanceof CommandReply.PartitionsChanged changed ? changed.count() : 0)
+                .setLeadershipsLeft(count(image, partition -> partition.isLedBy(ref.id())))
+                .setInSyncLeft(count(image, partition -> partition.isr().contains(ref.id())))
+                .build();
     }
 
     private Optional<BrokerImage> broker(int id) {
@@ -153,36 +145,34 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
     public void forgetBroker(ForgetBrokerRequest request, StreamObserver<ForgetBrokerResponse> client) {
         Optional<BrokerImage> broker = broker(request.getBrokerId());
         if (broker.isEmpty()) {
-            client.onError(GrpcErrors.exception(
-                    ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + request.getBrokerId()));
+            client.onError(PeerCalls.unknown(request.getBrokerId()));
             return;
         }
         if (state.image().metadataVersion() < MetadataVersion.FORGETS_BROKERS) {
             // Voters of an earlier build would stop at the command.
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.UNSUPPORTED_VERSION,
                     "a broker can be forgotten once all voters and live brokers run this build of Lograft,"
-                            + " and after lograft metadata upgrade"));
+                            + " and after lograft metadata upgrade");
             return;
         }
         BrokerRef ref = broker.get().ref();
         if (state.voters().contains(ref.id())) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.UNSAFE_CHANGE,
                     "broker " + ref.id()
                             + " votes in the metadata quorum: remove it there first (metadata remove-voter " + ref.id()
-                            + ")"));
+                            + ")");
             return;
         }
         LOG.info("forgetting broker {} at an operator's request", ref);
-        var unused = controller.submit(new MetadataCommand.ForgetBroker(ref)).thenAccept(reply -> {
-            if (reply.isOk()) {
-                client.onNext(ForgetBrokerResponse.getDefaultInstance());
-                client.onCompleted();
-            } else {
-                client.onError(GrpcErrors.exception(reply.error(), reply.message()));
-            }
-        });
+        Responder.answerLater(
+                client,
+                controller
+                        .submit(new MetadataCommand.ForgetBroker(ref))
+                        .thenApply(reply -> Responder.unlessRefused(reply, ForgetBrokerResponse.getDefaultInstance())));
     }
 
     @Override
@@ -203,8 +193,7 @@ public final class LeadershipOperations implements AdminServiceApi.Leadership {
                     .setLeaderCount(count(image, partition -> partition.isLedBy(broker.id())))
                     .setInSyncCount(count(image, partition -> partition.isr().contains(broker.id()))));
         }
-        client.onNext(response.build());
-        client.onCompleted();
+        Responder.answer(client, response.build());
     }
 
     /** Why the broker is in its state, as far as the metadata tell. */

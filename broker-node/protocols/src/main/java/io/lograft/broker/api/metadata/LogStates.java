@@ -1,7 +1,6 @@
 package io.lograft.broker.api.metadata;
 
-import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -23,8 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -33,16 +30,15 @@ import java.util.stream.Stream;
  * time leaves that out. Any thread.
  */
 public final class LogStates {
-    private static final long ANSWER_TIMEOUT_MS = 2_000;
 
     private final BrokerId self;
     private final PartitionOffsets own;
-    private final Function<BrokerId, Optional<? extends Channel>> channels;
+    private final PeerCalls peers;
 
-    public LogStates(BrokerId self, PartitionOffsets own, Function<BrokerId, Optional<? extends Channel>> channels) {
+    public LogStates(BrokerId self, PartitionOffsets own, PeerCalls peers) {
         this.self = self;
         this.own = own;
-        this.channels = channels;
+        this.peers = peers;
     }
 
     /** The answers of other brokers, by partition; they may arrive concurrently. */
@@ -113,36 +109,16 @@ public final class LogStates {
     }
 
     private CompletableFuture<Void> ask(BrokerId broker, List<String> names, boolean needsReplicas, Answers answers) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        Optional<? extends Channel> channel = channels.apply(broker);
-        if (channel.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
+
         DescribeTopicsRequest request = DescribeTopicsRequest.newBuilder()
                 .addAllNames(names)
                 .setIncludeLogState(true)
                 .setOwnLogStateOnly(true)
                 .setIncludeReplicaStates(needsReplicas)
                 .build();
-        MetadataServiceGrpc.newStub(channel.get())
-                .withDeadlineAfter(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .describeTopics(request, new StreamObserver<>() {
-                    @Override
-                    public void onNext(DescribeTopicsResponse response) {
-                        response.getTopicsList().forEach(answers::collect);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        done.complete(null);
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        done.complete(null);
-                    }
-                });
-        return done;
+        return peers.ask(broker, MetadataServiceGrpc.getDescribeTopicsMethod(), request)
+                .exceptionally(silent -> DescribeTopicsResponse.getDefaultInstance())
+                .thenAccept(response -> response.getTopicsList().forEach(answers::collect));
     }
 
     private List<TopicDescription> filled(List<TopicDescription> topics, boolean needsReplicas, Answers answers) {

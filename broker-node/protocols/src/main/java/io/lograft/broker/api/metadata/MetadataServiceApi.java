@@ -2,9 +2,11 @@ package io.lograft.broker.api.metadata;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.monitoring.UnreachableLeaders;
 import io.lograft.broker.monitoring.VoterShortage;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -26,7 +28,6 @@ import io.lograft.proto.v1.OffsetAnswer;
 import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +93,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
                     .setReplicaCount(replicas.getOrDefault(broker.id().value(), 0))
                     .setLeaderCount(leaders.getOrDefault(broker.id().value(), 0)));
         }
-        answer(client, response.build());
+        Responder.answer(client, response.build());
     }
 
     private static void addExamples(
@@ -119,7 +120,7 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         image.topicIdsByName()
                 .values()
                 .forEach(id -> image.topic(id).ifPresent(topic -> response.addTopics(ImageMessages.summary(topic))));
-        answer(client, response.build());
+        Responder.answer(client, response.build());
     }
 
     @Override
@@ -150,22 +151,20 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     @Override
     public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> client) {
         if (request.getQueriesCount() > QUERIES_MAX) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.INVALID_REQUEST,
-                    request.getQueriesCount() + " queries in one request, at most " + QUERIES_MAX + " are allowed"));
+                    request.getQueriesCount() + " queries in one request, at most " + QUERIES_MAX + " are allowed");
             return;
         }
         List<CompletableFuture<OffsetAnswer>> answers =
                 request.getQueriesList().stream().map(offsets::find).toList();
-        CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).whenComplete((done, failure) -> {
-            if (failure != null) {
-                client.onError(GrpcErrors.exception(ErrorCode.INTERNAL, "a query failed: " + failure.getMessage()));
-                return;
-            }
-            ListOffsetsResponse.Builder response = ListOffsetsResponse.newBuilder();
-            answers.forEach(answer -> response.addAnswers(answer.join()));
-            answer(client, response.build());
-        });
+        Responder.answerLater(
+                client,
+                Futures.all(answers)
+                        .thenApply(all -> ListOffsetsResponse.newBuilder()
+                                .addAllAnswers(all)
+                                .build()));
     }
 
     @Override
@@ -174,9 +173,10 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
         if (!request.getClusterId().isEmpty()
                 && !clusterId.isEmpty()
                 && !request.getClusterId().equals(clusterId)) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.CLUSTER_ID_MISMATCH,
-                    "the client knows cluster '" + request.getClusterId() + "', this is cluster '" + clusterId + "'"));
+                    "the client knows cluster '" + request.getClusterId() + "', this is cluster '" + clusterId + "'");
             return;
         }
         watches.add(request, (ServerCallStreamObserver<WatchMetadataResponse>) client);
@@ -185,19 +185,16 @@ public final class MetadataServiceApi extends MetadataServiceGrpc.MetadataServic
     /** Ends the call at a starting broker, which would say that no topic exists. */
     private boolean isRefusedWithout(ClusterImage image, StreamObserver<?> client) {
         if (image.index() == 0) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.UNAVAILABLE,
-                    "broker " + state.self() + " has reached no controller yet, and knows no topics"));
+                    "broker " + state.self() + " has reached no controller yet, and knows no topics");
         }
         return image.index() == 0;
     }
 
     private static void answer(StreamObserver<DescribeTopicsResponse> client, List<TopicDescription> topics) {
-        answer(client, DescribeTopicsResponse.newBuilder().addAllTopics(topics).build());
-    }
-
-    private static <T> void answer(StreamObserver<T> client, T response) {
-        client.onNext(response);
-        client.onCompleted();
+        Responder.answer(
+                client, DescribeTopicsResponse.newBuilder().addAllTopics(topics).build());
     }
 }

@@ -6,12 +6,12 @@ import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.WatchMetadataRequest;
 import io.lograft.proto.v1.WatchMetadataResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ public final class MetadataWatches {
         client.setOnCancelHandler(() -> loop.execute(() -> watches.remove(watch)));
         boolean isTaken = loop.tryExecute(() -> {
             if (watches.size() >= WATCHES_MAX) {
-                client.onError(GrpcErrors.exception(ErrorCode.BUSY, WATCHES_MAX + " clients watch the metadata"));
+                Responder.refuse(client, ErrorCode.BUSY, WATCHES_MAX + " clients watch the metadata");
                 return;
             }
             if (!client.isCancelled()) {
@@ -52,7 +52,7 @@ public final class MetadataWatches {
             }
         });
         if (!isTaken) {
-            client.onError(GrpcErrors.exception(ErrorCode.BUSY, "the metadata loop is overloaded"));
+            Responder.refuse(client, ErrorCode.BUSY, "the metadata loop is overloaded");
         }
     }
 

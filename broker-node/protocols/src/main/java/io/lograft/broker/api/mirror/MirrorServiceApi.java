@@ -6,7 +6,9 @@ import io.lograft.broker.mirror.MirrorException;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.AlterMirrorRequest;
 import io.lograft.proto.v1.AlterMirrorResponse;
 import io.lograft.proto.v1.CreateMirrorRequest;
@@ -20,17 +22,15 @@ import io.lograft.proto.v1.ReportCopiesRequest;
 import io.lograft.proto.v1.ReportCopiesResponse;
 import io.lograft.proto.v1.VerifyMirrorRequest;
 import io.lograft.proto.v1.VerifyMirrorResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 /** Serves the calls about mirrors. Safe for use by several threads. */
 public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplBase {
-    private static final Logger LOG = LoggerFactory.getLogger(MirrorServiceApi.class);
 
     /** A call blocks its thread, and may hold connections to a source. */
     private static final int CALLS_MAX = 32;
@@ -84,31 +84,23 @@ public final class MirrorServiceApi extends MirrorServiceGrpc.MirrorServiceImplB
 
     @Override
     public void reportCopies(ReportCopiesRequest request, StreamObserver<ReportCopiesResponse> client) {
-        client.onNext(mirrors.report(request.getName()));
-        client.onCompleted();
+        Responder.answer(client, mirrors.report(request.getName()));
     }
 
     /** The thread has no caller in its context, so its calls to other brokers are made as this broker. */
-    <R> void serve(StreamObserver<R> client, Callable<R> work) {
+    <R> void serve(StreamObserver<R> client, Supplier<R> work) {
         if (!places.tryAcquire()) {
-            client.onError(GrpcErrors.exception(
-                    ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker"));
+            Responder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " calls about mirrors are in progress at this broker");
             return;
         }
-        Thread.ofPlatform().name("mirror-call").daemon().start(() -> {
-            try {
-                client.onNext(work.call());
-                client.onCompleted();
-            } catch (MirrorException refused) {
-                client.onError(GrpcErrors.exception(refused.code(), refused.getMessage()));
-            } catch (Exception | Error unforeseen) {
-                // An Error too, such as that of a class which the source's way to sign in needs.
-                LOG.warn("a call about a mirror failed", unforeseen);
-                client.onError(
-                        GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed; the broker's log has the cause"));
-            } finally {
-                places.release();
-            }
-        });
+        Executor thread =
+                task -> Thread.ofPlatform().name("mirror-call").daemon().start(task);
+        // The future catches an Error too, such as that of a class which the source's way to sign in needs.
+        Responder.answerLater(
+                client,
+                CompletableFuture.supplyAsync(work, thread).whenComplete((response, failure) -> places.release()),
+                failure -> failure instanceof MirrorException refused
+                        ? new Failure(refused.code(), refused.getMessage())
+                        : Responder.unforeseen(failure));
     }
 }

@@ -2,6 +2,8 @@ package io.lograft.broker.api.operations;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.broker.usage.ClientFlow;
 import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientLedger;
@@ -66,7 +68,7 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
                 });
             }
         }
-        OperationsServiceApi.answerLater(client, all.thenApply(ListClientsResponse.Builder::build));
+        Responder.answerLater(client, all.thenApply(ListClientsResponse.Builder::build));
     }
 
     private ListClientsResponse.Builder ownClients(String user) {
@@ -121,7 +123,7 @@ public final class DiagnosticsServiceApi extends DiagnosticsServiceGrpc.Diagnost
                                 DiagnoseBrokerRequest.getDefaultInstance(),
                                 REPORT_MS_MAX);
         // An error would make the client try all other brokers, and wait for each.
-        OperationsServiceApi.answerLater(
+        Responder.answerLater(
                 client,
                 report.exceptionally(silent -> DiagnoseBrokerResponse.newBuilder()
                         .setBrokerId(brokerId)

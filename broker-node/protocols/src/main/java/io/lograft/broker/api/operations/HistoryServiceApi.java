@@ -9,6 +9,8 @@ import io.lograft.broker.monitoring.HistoryRecorder;
 import io.lograft.broker.monitoring.Timeline;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.proto.v1.DescribeHistoryRequest;
 import io.lograft.proto.v1.DescribeHistoryResponse;
@@ -68,7 +70,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
                 all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
             }
         }
-        OperationsServiceApi.answerLater(client, all.thenApply(sum -> {
+        Responder.answerLater(client, all.thenApply(sum -> {
             List<MeasuredSeries> seen = sum.getSeriesList().stream()
                     .filter(series -> maySee(caller, series.getTopic(), series.getGroupId()))
                     .toList();
@@ -137,7 +139,7 @@ public final class HistoryServiceApi extends HistoryServiceGrpc.HistoryServiceIm
                 all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
             }
         }
-        OperationsServiceApi.answerLater(client, all.thenApply(sum -> {
+        Responder.answerLater(client, all.thenApply(sum -> {
             List<SampledLag> seen = sum.getLagsList().stream()
                     .filter(lag -> maySee(caller, lag.getTopic(), lag.getGroupId()))
                     .toList();

@@ -3,6 +3,7 @@ package io.lograft.broker.api.operations;
 import io.lograft.broker.api.metadata.PartitionOffsets;
 import io.lograft.broker.monitoring.GroupLags;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.BrokerId;

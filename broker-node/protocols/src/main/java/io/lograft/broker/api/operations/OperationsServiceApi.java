@@ -13,6 +13,8 @@ import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
@@ -41,7 +43,6 @@ import io.lograft.proto.v1.SaveMetadataRequest;
 import io.lograft.proto.v1.SaveMetadataResponse;
 import io.lograft.proto.v1.UpgradeMetadataRequest;
 import io.lograft.proto.v1.UpgradeMetadataResponse;
-import io.lograft.wire.GrpcErrors;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -89,14 +90,14 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                     .setKind(entry.kind())
                     .setText(entry.text());
         }
-        answer(client, response.build());
+        Responder.answer(client, response.build());
     }
 
     @Override
     public void listProblems(ListProblemsRequest request, StreamObserver<ListProblemsResponse> client) {
         ListProblemsResponse.Builder response = ListProblemsResponse.newBuilder();
         known.journal().sinceMs().forEach((problem, sinceMs) -> response.putSinceMs(problem.name(), sinceMs));
-        answer(client, response.build());
+        Responder.answer(client, response.build());
     }
 
     @Override
@@ -119,7 +120,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                 all = all.thenCombine(theirs, (sum, more) -> sum.mergeFrom(more));
             }
         }
-        answerLater(client, all.thenApply(DescribeLoadResponse.Builder::build));
+        Responder.answerLater(client, all.thenApply(DescribeLoadResponse.Builder::build));
     }
 
     private BrokerProcess ownProcess() {
@@ -158,21 +159,25 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         if (!request.hasBrokerId()) {
             image.topic(request.getTopic())
                     .ifPresentOrElse(
-                            topic -> answer(client, message(known.settings().ofTopic(image, topic))),
-                            () -> client.onError(GrpcErrors.exception(
+                            topic -> Responder.answer(
+                                    client, message(known.settings().ofTopic(image, topic))),
+                            () -> Responder.refuse(
+                                    client,
                                     ErrorCode.UNKNOWN_TOPIC,
-                                    "no topic has the name '" + TopicRules.abbreviate(request.getTopic()) + "'")));
+                                    "no topic has the name '" + TopicRules.abbreviate(request.getTopic()) + "'"));
         } else if (brokerId == state.self().value()) {
-            answer(client, message(known.settings().ofBroker(image)));
+            Responder.answer(client, message(known.settings().ofBroker(image)));
         } else if (brokerId < 0) {
             client.onError(PeerCalls.unknown(brokerId));
         } else if (image.broker(new BrokerId(brokerId))
                 .filter(BrokerImage::fenced)
                 .isPresent()) {
-            client.onError(GrpcErrors.exception(
-                    ErrorCode.INVALID_REQUEST, "broker " + brokerId + " is not live, and only it knows its settings"));
+            Responder.refuse(
+                    client,
+                    ErrorCode.INVALID_REQUEST,
+                    "broker " + brokerId + " is not live, and only it knows its settings");
         } else {
-            answerLater(
+            Responder.answerLater(
                     client,
                     peers.ask(new BrokerId(brokerId), OperationsServiceGrpc.getDescribeSettingsMethod(), request));
         }
@@ -197,11 +202,12 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         SettingsOwner owner = request.hasBrokerId()
                 ? SettingsOwner.broker(new BrokerId(request.getBrokerId()))
                 : SettingsOwner.ALL_BROKERS;
-        answerLater(
+        Responder.answerLater(
                 client,
                 new RuntimeChanges(controller)
                         .alter(owner, request.getSetMap(), request.getRemoveList(), false)
-                        .thenApply(reply -> unlessRefused(reply, AlterBrokerSettingsResponse.getDefaultInstance())));
+                        .thenApply(reply ->
+                                Responder.unlessRefused(reply, AlterBrokerSettingsResponse.getDefaultInstance())));
     }
 
     @Override
@@ -209,7 +215,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
         UpgradeMetadataResponse raised = UpgradeMetadataResponse.newBuilder()
                 .setMetadataVersion(MetadataVersion.LATEST)
                 .build();
-        answerLater(
+        Responder.answerLater(
                 client,
                 upgradeObstacle
                         .get()
@@ -217,46 +223,25 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                                 ? CompletableFuture.completedFuture(
                                         CommandReply.refused(ErrorCode.UNSAFE_CHANGE, obstacle.get()))
                                 : controller.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST)))
-                        .thenApply(reply -> unlessRefused(reply, raised)));
+                        .thenApply(reply -> Responder.unlessRefused(reply, raised)));
     }
 
     @Override
     public void saveMetadata(SaveMetadataRequest request, StreamObserver<SaveMetadataResponse> client) {
         MetadataBackup backup = new MetadataBackup(state.image(), System.currentTimeMillis());
         if (backup.image().clusterId().isEmpty()) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.UNAVAILABLE,
-                    "broker " + state.self() + " has reached no controller since its start, and has no metadata"));
+                    "broker " + state.self() + " has reached no controller since its start, and has no metadata");
             return;
         }
-        answerLater(
+        Responder.answerLater(
                 client,
                 CompletableFuture.supplyAsync(
                         () -> SaveMetadataResponse.newBuilder()
                                 .setBackup(ByteString.copyFrom(backup.toBytes()))
                                 .build(),
                         worker));
-    }
-
-    private static <R> R unlessRefused(CommandReply reply, R response) {
-        if (!reply.isOk()) {
-            throw GrpcErrors.exception(reply.error(), reply.message());
-        }
-        return response;
-    }
-
-    public static <R> void answerLater(StreamObserver<R> client, CompletableFuture<R> later) {
-        later.whenComplete((response, failure) -> {
-            if (failure == null) {
-                answer(client, response);
-            } else {
-                client.onError(failure);
-            }
-        });
-    }
-
-    private static <R> void answer(StreamObserver<R> client, R response) {
-        client.onNext(response);
-        client.onCompleted();
     }
 }

@@ -8,6 +8,7 @@ import io.lograft.broker.service.OffsetAppends;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AllocateProducerIdRequest;
@@ -17,7 +18,6 @@ import io.lograft.proto.v1.AppendAtOffsetResponse;
 import io.lograft.proto.v1.ProduceRequest;
 import io.lograft.proto.v1.ProduceResponse;
 import io.lograft.proto.v1.ProduceServiceGrpc;
-import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,17 +53,14 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
         try {
             partition = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
         } catch (IllegalArgumentException malformed) {
-            response.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage())));
+            Responder.refuse(response, ErrorCode.INVALID_REQUEST, String.valueOf(malformed.getMessage()));
             return;
         }
-        // A client that is gone gets no answer, which is no failure.
-        ((ServerCallStreamObserver<AppendAtOffsetResponse>) response).setOnCancelHandler(() -> {});
+
         long timeoutMs = environment.limits().timeoutMs(request.getTimeoutMs());
         appends.accept(
-                new OffsetAppends.Request(partition, batches, request.getCurrentLeaderEpoch(), timeoutMs), outcome -> {
-                    response.onNext(appended(outcome));
-                    response.onCompleted();
-                });
+                new OffsetAppends.Request(partition, batches, request.getCurrentLeaderEpoch(), timeoutMs),
+                outcome -> Responder.answer(response, appended(outcome)));
     }
 
     private AppendAtOffsetResponse appended(OffsetAppends.Outcome outcome) {
@@ -88,15 +85,15 @@ public final class ProduceServiceApi extends ProduceServiceGrpc.ProduceServiceIm
             AllocateProducerIdRequest request, StreamObserver<AllocateProducerIdResponse> response) {
         producerIds.next().whenComplete((id, failure) -> {
             if (failure != null) {
-                response.onError(
-                        GrpcErrors.exception(ErrorCode.CONTROLLER_UNAVAILABLE, String.valueOf(failure.getMessage())));
+                Responder.refuse(response, ErrorCode.CONTROLLER_UNAVAILABLE, String.valueOf(failure.getMessage()));
                 return;
             }
-            response.onNext(AllocateProducerIdResponse.newBuilder()
-                    .setProducerId(id)
-                    .setProducerEpoch(0)
-                    .build());
-            response.onCompleted();
+            Responder.answer(
+                    response,
+                    AllocateProducerIdResponse.newBuilder()
+                            .setProducerId(id)
+                            .setProducerEpoch(0)
+                            .build());
         });
     }
 }

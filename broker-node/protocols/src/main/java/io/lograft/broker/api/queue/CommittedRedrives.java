@@ -1,17 +1,11 @@
 package io.lograft.broker.api.queue;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.queue.runtime.RedriveGroup;
-import io.lograft.model.BrokerId;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -23,17 +17,14 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import io.lograft.wire.WireBytes;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads and commits the offsets of the group {@code QUEUE.redrive}, at its coordinator. Safe for use by several threads. */
-public record CommittedRedrives(GroupCoordination groups, Function<BrokerId, Optional<? extends Channel>> channels)
-        implements RedriveGroup {
+public record CommittedRedrives(GroupCoordination groups, PeerCalls peers) implements RedriveGroup {
     private static final Logger LOG = LoggerFactory.getLogger(CommittedRedrives.class);
     private static final long CALL_MS = 8_000;
 
@@ -103,43 +94,12 @@ public record CommittedRedrives(GroupCoordination groups, Function<BrokerId, Opt
 
     private <Q, R> CompletableFuture<RedriveEvent> ask(
             String queue, MethodDescriptor<Q, R> method, Q request, Function<R, RedriveEvent> reading) {
-        return groups.find(groupOf(queue)).thenCompose(location -> switch (location) {
-            case CoordinatorLocation.Missing missing ->
-                CompletableFuture.<RedriveEvent>completedFuture(
-                        new RedriveEvent.Failed(missing.code(), missing.message()));
-            case CoordinatorLocation.Found found ->
-                channels.apply(found.broker())
-                        .map(channel -> call(channel, method, request, reading))
-                        .orElseGet(() -> CompletableFuture.completedFuture(new RedriveEvent.Failed(
-                                ErrorCode.UNAVAILABLE, "broker " + found.broker() + " is not known here")));
-        });
-    }
-
-    private static <Q, R> CompletableFuture<RedriveEvent> call(
-            Channel channel, MethodDescriptor<Q, R> method, Q request, Function<R, RedriveEvent> reading) {
-        CompletableFuture<RedriveEvent> event = new CompletableFuture<>();
-        // The call is the broker's own, and must not end with the client's call on whose thread it may begin.
-        Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(CALL_MS, TimeUnit.MILLISECONDS)),
-                request,
-                new StreamObserver<R>() {
-                    @Override
-                    public void onNext(R answer) {
-                        event.complete(reading.apply(answer));
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        RemoteError error = GrpcErrors.of(failure);
-                        event.complete(new RedriveEvent.Failed(error.code(), error.message()));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        event.complete(
-                                new RedriveEvent.Failed(ErrorCode.UNAVAILABLE, "the coordinator did not answer"));
-                    }
-                }));
-        return event;
+        return groups.find(groupOf(queue))
+                .thenCompose(coordinator -> peers.askAsBroker(coordinator, method, request, CALL_MS)
+                        .thenApply(reading)
+                        .exceptionally(failure -> {
+                            RemoteError error = GrpcErrors.of(failure);
+                            return new RedriveEvent.Failed(error.code(), error.message());
+                        }));
     }
 }

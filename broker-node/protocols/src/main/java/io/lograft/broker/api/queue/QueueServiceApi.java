@@ -1,10 +1,10 @@
 package io.lograft.broker.api.queue;
 
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.concurrent.EventLoopGroup;
+import io.lograft.broker.concurrent.Futures;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.MemberIdentity;
 import io.lograft.broker.queue.QueueCommand;
@@ -16,7 +16,7 @@ import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.queue.service.ShareGroups;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.transport.Callers;
-import io.lograft.model.ErrorCode;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AlterQueueRequest;
 import io.lograft.proto.v1.AlterQueueResponse;
@@ -46,16 +46,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the workers and operators of queues. Safe for use by several threads. */
 public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase {
-    private static final Logger LOG = LoggerFactory.getLogger(QueueServiceApi.class);
+
     private static final int PARTITIONS_MAX = 10_000;
     private static final int CLIENT_ID_CHARS_MAX = 249;
     private static final int JOINS = 0;
@@ -95,7 +92,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     /** The session is not closed, as that would release a lease that it has renewed. */
     @Override
     public void settleRecords(SettleRecordsRequest request, StreamObserver<SettleRecordsResponse> client) {
-        serve(client, () -> {
+        Responder.serve(client, () -> {
             QueueWorker worker = queues.open(
                     LeaseMessages.queue(request.getQueue()),
                     LeaseMessages.member(request.getMember()),
@@ -111,7 +108,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
     @Override
     public void queueHeartbeat(QueueHeartbeatRequest request, StreamObserver<QueueHeartbeatResponse> client) {
         String host = Callers.current().map(caller -> caller.identity().host()).orElse("");
-        serve(client, () -> {
+        Responder.serve(client, () -> {
             LeaseMessages.checkCount("topics", request.getTopicsCount(), PARTITIONS_MAX);
             if (request.getClientId().length() > CLIENT_ID_CHARS_MAX) {
                 throw new IllegalArgumentException("client_id has more than " + CLIENT_ID_CHARS_MAX + " characters");
@@ -134,28 +131,28 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void createQueue(CreateQueueRequest request, StreamObserver<CreateQueueResponse> client) {
-        serve(client, () -> administration.create(Callers.current(), request));
+        Responder.serve(client, () -> administration.create(Callers.current(), request));
     }
 
     @Override
     public void alterQueue(AlterQueueRequest request, StreamObserver<AlterQueueResponse> client) {
-        serve(client, () -> administration.alter(Callers.current(), request));
+        Responder.serve(client, () -> administration.alter(Callers.current(), request));
     }
 
     @Override
     public void describeQueue(DescribeQueueRequest request, StreamObserver<DescribeQueueResponse> client) {
-        serve(client, () -> administration.describe(request.getQueue()));
+        Responder.serve(client, () -> administration.describe(request.getQueue()));
     }
 
     @Override
     public void deleteQueue(DeleteQueueRequest request, StreamObserver<DeleteQueueResponse> client) {
-        serve(client, () -> administration.delete(request.getQueue()));
+        Responder.serve(client, () -> administration.delete(request.getQueue()));
     }
 
     @Override
     public void redriveQueue(RedriveQueueRequest request, StreamObserver<RedriveQueueResponse> client) {
         Optional<Caller> caller = Callers.current();
-        serve(
+        Responder.serve(
                 client,
                 () -> administration
                         .describe(request.getQueue())
@@ -165,7 +162,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void commandQueue(CommandQueueRequest request, StreamObserver<CommandQueueResponse> client) {
-        serve(client, () -> {
+        Responder.serve(client, () -> {
             String queue = LeaseMessages.queue(request.getQueue());
             LeaseMessages.checkCount("partitions", request.getPartitionsCount(), PARTITIONS_MAX);
             facts.checkKnows(request.getMetadataIndex());
@@ -182,7 +179,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     @Override
     public void resetQueue(ResetQueueRequest request, StreamObserver<ResetQueueResponse> client) {
-        serve(client, () -> {
+        Responder.serve(client, () -> {
             String queue = LeaseMessages.queue(request.getQueue());
             LeaseMessages.checkCount("positions", request.getPositionsCount(), PARTITIONS_MAX);
             List<Map.Entry<PartitionId, QueueCommand>> resets = new ArrayList<>();
@@ -211,33 +208,7 @@ public final class QueueServiceApi extends QueueServiceGrpc.QueueServiceImplBase
 
     private static CompletableFuture<List<QueuePartitionReport>> reports(
             Stream<CompletableFuture<QueueReport>> commands) {
-        List<CompletableFuture<QueueReport>> all = commands.toList();
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .thenApply(done -> all.stream()
-                        .map(report -> LeaseMessages.report(report.join()))
-                        .toList());
-    }
-
-    private static <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
-        CompletableFuture.completedFuture(work).thenCompose(Supplier::get).whenComplete((answer, thrown) -> {
-            if (thrown == null) {
-                client.onNext(answer);
-                client.onCompleted();
-            } else {
-                client.onError(status(thrown instanceof CompletionException ? thrown.getCause() : thrown));
-            }
-        });
-    }
-
-    private static StatusRuntimeException status(Throwable thrown) {
-        return switch (thrown) {
-            case StatusRuntimeException refused -> refused;
-            case IllegalArgumentException malformed ->
-                GrpcErrors.exception(ErrorCode.INVALID_REQUEST, malformed.getMessage());
-            default -> {
-                LOG.error("a call of QueueService failed", thrown);
-                yield GrpcErrors.exception(ErrorCode.INTERNAL, "the call failed in the broker");
-            }
-        };
+        return Futures.all(
+                commands.map(report -> report.thenApply(LeaseMessages::report)).toList());
     }
 }

@@ -1,8 +1,10 @@
 package io.lograft.broker.api.quorum;
 
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.quorum.QuorumView;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.ratis.QuorumStatus;
 import io.lograft.metadata.ratis.Voter;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -54,19 +56,12 @@ public final class QuorumAdmin {
     public void describe(DescribeQuorumRequest request, StreamObserver<DescribeQuorumResponse> client) {
         CompletableFuture<Optional<QuorumView>> described =
                 request.getOwnViewOnly() ? CompletableFuture.completedFuture(reader.ownView()) : reader.describe();
-        described.thenAccept(view -> {
-            if (view.isEmpty()) {
-                client.onError(GrpcErrors.exception(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown()));
-                return;
-            }
-            DescribeQuorumResponse plain = QuorumMessages.toProto(view.get());
+        Responder.answerLater(client, described.thenCompose(view -> {
+            DescribeQuorumResponse plain = QuorumMessages.toProto(view.orElseThrow(
+                    () -> new RefusedException(ErrorCode.CONTROLLER_UNAVAILABLE, reader.whyUnknown())));
             // A broker that asks for the leader's view looks at the silent voters itself.
-            var unused = (request.getOwnViewOnly() ? CompletableFuture.completedFuture(plain) : withCauses(plain))
-                    .thenAccept(response -> {
-                        client.onNext(response);
-                        client.onCompleted();
-                    });
-        });
+            return request.getOwnViewOnly() ? CompletableFuture.completedFuture(plain) : withCauses(plain);
+        }));
     }
 
     private CompletableFuture<DescribeQuorumResponse> withCauses(DescribeQuorumResponse quorum) {
@@ -128,10 +123,11 @@ public final class QuorumAdmin {
             int timeoutMs,
             StreamObserver<ChangeQuorumResponse> client) {
         if (brokerId < 0 || timeoutMs < 0 || timeoutMs > CHANGE_MS_MAX) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.INVALID_REQUEST,
                     "broker_id " + brokerId + " and timeout_ms " + timeoutMs + ": the id must not be negative, and the"
-                            + " timeout must be 0 to " + CHANGE_MS_MAX));
+                            + " timeout must be 0 to " + CHANGE_MS_MAX);
             return;
         }
         changer.change(change.setTimeoutMs(timeoutMs == 0 ? CHANGE_MS : timeoutMs))
@@ -141,15 +137,16 @@ public final class QuorumAdmin {
                         client.onError(GrpcErrors.exception(error.code(), error.message(), error.details()));
                         return;
                     }
-                    client.onNext(ChangeQuorumResponse.newBuilder()
-                            .setLeaderId(answer.getControllerId())
-                            .addAllVoters(answer.getVoters().getVotersList().stream()
-                                    .map(Voter::parse)
-                                    .map(Voter::address)
-                                    .map(VoterAddress::toString)
-                                    .toList())
-                            .build());
-                    client.onCompleted();
+                    Responder.answer(
+                            client,
+                            ChangeQuorumResponse.newBuilder()
+                                    .setLeaderId(answer.getControllerId())
+                                    .addAllVoters(answer.getVoters().getVotersList().stream()
+                                            .map(Voter::parse)
+                                            .map(Voter::address)
+                                            .map(VoterAddress::toString)
+                                            .toList())
+                                    .build());
                 });
     }
 }

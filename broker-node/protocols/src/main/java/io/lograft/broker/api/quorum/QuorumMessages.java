@@ -1,10 +1,9 @@
 package io.lograft.broker.api.quorum;
 
-import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.quorum.QuorumView;
 import io.lograft.broker.service.quorum.QuorumView.VoterView;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.BrokerClock;
@@ -13,9 +12,6 @@ import io.lograft.proto.v1.DescribeQuorumResponse;
 import io.lograft.proto.v1.VoterState;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** Descriptions of the metadata quorum as messages, which brokers exchange as well. Stateless; any thread. */
 public final class QuorumMessages {
@@ -68,35 +64,11 @@ public final class QuorumMessages {
                 wrongClocks);
     }
 
-    /** Asks other brokers over these channels. */
-    public static QuorumReader.LeaderCall over(Function<BrokerId, Optional<? extends Channel>> channels) {
-        return leader -> channels.apply(leader).map(channel -> {
-            CompletableFuture<QuorumView> view = new CompletableFuture<>();
-            AdminServiceGrpc.newStub(channel)
-                    .withDeadlineAfter(LEADER_MS_MAX, TimeUnit.MILLISECONDS)
-                    .describeQuorum(
-                            DescribeQuorumRequest.newBuilder()
-                                    .setOwnViewOnly(true)
-                                    .build(),
-                            new Answer(view));
-            return view;
-        });
-    }
-
-    private record Answer(CompletableFuture<QuorumView> view) implements StreamObserver<DescribeQuorumResponse> {
-        @Override
-        public void onNext(DescribeQuorumResponse response) {
-            view.complete(fromProto(response));
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            view.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onCompleted() {
-            view.completeExceptionally(new IllegalStateException("the leader sent an empty response"));
-        }
+    /** Asks other brokers for their own views. */
+    public static QuorumReader.LeaderCall over(PeerCalls peers) {
+        DescribeQuorumRequest request =
+                DescribeQuorumRequest.newBuilder().setOwnViewOnly(true).build();
+        return leader -> peers.ask(leader, AdminServiceGrpc.getDescribeQuorumMethod(), request, LEADER_MS_MAX)
+                .thenApply(QuorumMessages::fromProto);
     }
 }

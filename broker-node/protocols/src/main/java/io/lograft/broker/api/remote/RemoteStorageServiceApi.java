@@ -2,14 +2,14 @@ package io.lograft.broker.api.remote;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.lograft.broker.api.operations.OperationsServiceApi;
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.concurrent.BoundedTasks;
 import io.lograft.broker.remote.inspect.BucketVerifier;
 import io.lograft.broker.remote.inspect.StoreCheck;
 import io.lograft.broker.remote.inspect.StoreProbe;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -78,7 +78,7 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
                 || image.remote().deletedTopics().values().stream()
                         .anyMatch(deleted -> deleted.topic().name().equals(name));
         if (isKnown || request.getOwnStateOnly()) {
-            OperationsServiceApi.answerLater(client, descriptions.describe(request));
+            Responder.answerLater(client, descriptions.describe(request));
         } else {
             client.onError(unknownTopic(name));
         }
@@ -86,7 +86,7 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
 
     @Override
     public void checkStorage(CheckStorageRequest request, StreamObserver<CheckStorageResponse> client) {
-        OperationsServiceApi.answerLater(client, onThread(checks, () -> {
+        Responder.answerLater(client, onThread(checks, () -> {
             ClusterImage image = joinedImage();
             StoreCheck check = new StoreCheck(ThreadLocalRandom.current().nextLong(), this::probeAt);
             return CheckStorageResponse.newBuilder()
@@ -114,7 +114,7 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
 
     @Override
     public void probeStorage(ProbeStorageRequest request, StreamObserver<ProbeStorageResponse> client) {
-        OperationsServiceApi.answerLater(client, probeAt(state.self(), request));
+        Responder.answerLater(client, probeAt(state.self(), request));
     }
 
     /** A node that is only a controller needs no store, and lets a broker do the work. */
@@ -122,7 +122,7 @@ public final class RemoteStorageServiceApi extends RemoteStorageServiceGrpc.Remo
     public void verifyStorage(VerifyStorageRequest request, StreamObserver<VerifyStorageResponse> client) {
         ClusterImage image = state.image();
         Optional<BrokerId> other = liveBrokers(image).stream().findFirst();
-        OperationsServiceApi.answerLater(
+        Responder.answerLater(
                 client,
                 image.isControllerOnly(state.self()) && other.isPresent()
                         ? peers.ask(

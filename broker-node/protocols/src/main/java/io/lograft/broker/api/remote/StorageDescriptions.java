@@ -1,8 +1,8 @@
 package io.lograft.broker.api.remote;
 
-import io.lograft.broker.api.operations.PeerCalls;
 import io.lograft.broker.remote.inspect.StorageFacts;
 import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicPartition;

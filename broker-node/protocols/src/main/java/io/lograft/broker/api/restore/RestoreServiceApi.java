@@ -10,28 +10,27 @@ import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.proto.v1.RestoreServiceGrpc;
 import io.lograft.proto.v1.RestoreTopicRequest;
 import io.lograft.proto.v1.RestoreTopicResponse;
-import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the calls that restore topics and clusters. Safe for use by several threads. */
 public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceImplBase {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreServiceApi.class);
+
     private static final int CALLS_MAX = 32;
 
     private final TopicRestore topics;
@@ -49,7 +48,7 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
     public void restoreTopic(RestoreTopicRequest request, StreamObserver<RestoreTopicResponse> client) {
         int idBytes = request.getTopicId().size();
         if (idBytes != 0 && idBytes != TopicId.SIZE_BYTES) {
-            client.onError(GrpcErrors.exception(ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + idBytes));
+            Responder.refuse(client, ErrorCode.INVALID_REQUEST, "a topic id has 16 bytes, not " + idBytes);
             return;
         }
         Optional<TopicId> id = idBytes == 0 ? Optional.empty() : Optional.of(WireBytes.topicId(request.getTopicId()));
@@ -85,22 +84,14 @@ public final class RestoreServiceApi extends RestoreServiceGrpc.RestoreServiceIm
 
     private <R> void serve(StreamObserver<R> client, Supplier<CompletableFuture<R>> work) {
         if (!places.tryAcquire()) {
-            client.onError(GrpcErrors.exception(ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker"));
+            Responder.refuse(client, ErrorCode.BUSY, CALLS_MAX + " restores are waiting at this broker");
             return;
         }
-        var unused = work.get().whenComplete((response, failure) -> {
-            places.release();
-            if (failure == null) {
-                client.onNext(response);
-                client.onCompleted();
-                return;
-            }
-            RestoreException refusal = RestoreException.of(failure).orElseGet(() -> {
-                LOG.warn("a restore has failed", failure);
-                return new RestoreException(
-                        ErrorCode.INTERNAL, "the restore has failed; the broker's log has the cause");
-            });
-            client.onError(GrpcErrors.exception(refusal.code(), refusal.getMessage()));
-        });
+        Responder.answerLater(
+                client,
+                work.get().whenComplete((response, failure) -> places.release()),
+                failure -> RestoreException.of(failure)
+                        .map(refused -> new Failure(refused.code(), refused.getMessage()))
+                        .orElseGet(() -> Responder.unforeseen(failure)));
     }
 }

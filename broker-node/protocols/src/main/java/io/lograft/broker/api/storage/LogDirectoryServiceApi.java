@@ -1,12 +1,15 @@
 package io.lograft.broker.api.storage;
 
-import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.DescribeLogDirectoriesRequest;
 import io.lograft.proto.v1.DescribeLogDirectoriesResponse;
@@ -17,12 +20,8 @@ import io.lograft.proto.v1.MoveReplicaRequest;
 import io.lograft.proto.v1.MoveReplicaResponse;
 import io.lograft.proto.v1.ReplicaMove;
 import io.lograft.proto.v1.ReplicaMoveState;
-import io.lograft.wire.GrpcErrors;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /** Describes the brokers' log directories, and moves replicas between them. Safe for use by several threads. */
 public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDirectoryServiceImplBase {
@@ -30,94 +29,60 @@ public final class LogDirectoryServiceApi extends LogDirectoryServiceGrpc.LogDir
 
     private final BrokerId self;
     private final DirectoryOperations own;
-    private final Function<BrokerId, Optional<? extends Channel>> channels;
+    private final PeerCalls peers;
 
-    /** Answers for this broker, and asks the others through these channels. */
-    public LogDirectoryServiceApi(
-            BrokerId self, DirectoryOperations own, Function<BrokerId, Optional<? extends Channel>> channels) {
+    /** Answers for this broker, and asks the others. */
+    public LogDirectoryServiceApi(BrokerId self, DirectoryOperations own, PeerCalls peers) {
         this.self = self;
         this.own = own;
-        this.channels = channels;
+        this.peers = peers;
     }
 
     @Override
     public void describeLogDirectories(
             DescribeLogDirectoriesRequest request, StreamObserver<DescribeLogDirectoriesResponse> client) {
         if (request.getBrokerId() == self.value()) {
-            var unused = own.directories().whenComplete((directories, failure) -> {
-                if (failure == null) {
-                    client.onNext(response(directories));
-                    client.onCompleted();
-                } else {
-                    fail(client, "its log directories", failure);
-                }
-            });
+            Responder.answerLater(
+                    client,
+                    own.directories().thenApply(this::response),
+                    failure -> unavailable("its log directories", failure));
         } else {
-            relay(request.getBrokerId(), client)
-                    .ifPresent(stub -> stub.describeLogDirectories(request, new Passing<>(client)));
+            relay(request.getBrokerId(), LogDirectoryServiceGrpc.getDescribeLogDirectoriesMethod(), request, client);
         }
     }
 
     @Override
     public void moveReplica(MoveReplicaRequest request, StreamObserver<MoveReplicaResponse> client) {
         if (request.getBrokerId() != self.value()) {
-            relay(request.getBrokerId(), client).ifPresent(stub -> stub.moveReplica(request, new Passing<>(client)));
+            relay(request.getBrokerId(), LogDirectoryServiceGrpc.getMoveReplicaMethod(), request, client);
             return;
         }
         if (request.getTopic().isEmpty() || request.getPartition() < 0) {
-            client.onError(GrpcErrors.exception(
+            Responder.refuse(
+                    client,
                     ErrorCode.INVALID_REQUEST,
-                    "topic '" + request.getTopic() + "' and partition " + request.getPartition() + " name no replica"));
+                    "topic '" + request.getTopic() + "' and partition " + request.getPartition() + " name no replica");
             return;
         }
         TopicPartition partition = new TopicPartition(request.getTopic(), request.getPartition());
-        var unused = own.move(partition, request.getDirectory()).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                fail(client, "the move of " + partition, failure);
-            } else if (reply.isOk()) {
-                client.onNext(MoveReplicaResponse.getDefaultInstance());
-                client.onCompleted();
-            } else {
-                client.onError(GrpcErrors.exception(reply.error(), reply.message()));
-            }
-        });
+        Responder.answerLater(
+                client,
+                own.move(partition, request.getDirectory())
+                        .thenApply(reply -> Responder.unlessRefused(reply, MoveReplicaResponse.getDefaultInstance())),
+                failure -> unavailable("the move of " + partition, failure));
     }
 
     /** The failure is retriable: a broker that stops, or whose directory fails, may be able to answer later. */
-    private void fail(StreamObserver<?> client, String about, Throwable failure) {
-        client.onError(GrpcErrors.exception(
-                ErrorCode.UNAVAILABLE, "broker " + self + " cannot answer about " + about + " now: " + cause(failure)));
+    private Failure unavailable(String about, Throwable failure) {
+        return new Failure(
+                ErrorCode.UNAVAILABLE, "broker " + self + " cannot answer about " + about + " now: " + failure);
     }
 
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    private Optional<LogDirectoryServiceGrpc.LogDirectoryServiceStub> relay(int id, StreamObserver<?> client) {
-        Optional<? extends Channel> channel = id < 0 ? Optional.empty() : channels.apply(new BrokerId(id));
-        if (channel.isEmpty()) {
-            client.onError(GrpcErrors.exception(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id));
-            return Optional.empty();
-        }
-        return Optional.of(
-                LogDirectoryServiceGrpc.newStub(channel.get()).withDeadlineAfter(RELAY_MS_MAX, TimeUnit.MILLISECONDS));
-    }
-
-    /** Passes the other broker's answer on. */
-    private record Passing<T>(StreamObserver<T> client) implements StreamObserver<T> {
-        @Override
-        public void onNext(T value) {
-            client.onNext(value);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            client.onError(failure);
-        }
-
-        @Override
-        public void onCompleted() {
-            client.onCompleted();
+    private <Q, R> void relay(int id, MethodDescriptor<Q, R> method, Q request, StreamObserver<R> client) {
+        if (id < 0) {
+            client.onError(PeerCalls.unknown(id));
+        } else {
+            Responder.answerLater(client, peers.ask(new BrokerId(id), method, request, RELAY_MS_MAX));
         }
     }
 

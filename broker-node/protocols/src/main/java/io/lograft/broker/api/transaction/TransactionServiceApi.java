@@ -1,7 +1,5 @@
 package io.lograft.broker.api.transaction;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
@@ -9,7 +7,6 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.group.GroupRequests;
 import io.lograft.broker.api.group.GroupResponses;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.participant.Participant;
 import io.lograft.broker.participant.TransactionFlow;
@@ -20,7 +17,9 @@ import io.lograft.broker.service.LocalReplicas;
 import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.service.TransactionCoordination;
 import io.lograft.broker.transport.Callers;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AbortTransactionRequest;
 import io.lograft.proto.v1.AbortTransactionResponse;
@@ -71,16 +70,12 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
     @Override
     public void findTransactionCoordinator(
             FindTransactionCoordinatorRequest request, StreamObserver<FindTransactionCoordinatorResponse> client) {
-        serve(client, () -> transactions.find(request.getTransactionalId()), location -> switch (location) {
-            case CoordinatorLocation.Missing missing -> throw GrpcErrors.exception(missing.code(), missing.message());
-            case CoordinatorLocation.Found found ->
-                FindTransactionCoordinatorResponse.newBuilder()
-                        .setCoordinator(facts.endpoint(found.broker())
-                                .orElseThrow(() -> GrpcErrors.exception(
-                                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                                        "the address of broker " + found.broker() + " is unknown")))
-                        .build();
-        });
+        serve(
+                client,
+                () -> transactions.find(request.getTransactionalId()),
+                coordinator -> FindTransactionCoordinatorResponse.newBuilder()
+                        .setCoordinator(facts.coordinatorAt(coordinator))
+                        .build());
     }
 
     @Override
@@ -224,19 +219,12 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
     /** Answers once the work is done; by then the client may be gone. Both functions refuse by throwing a status. */
     private static <T, R> void serve(
             StreamObserver<R> client, Supplier<CompletableFuture<T>> work, Function<T, R> response) {
-        ((ServerCallStreamObserver<R>) client).setOnCancelHandler(() -> {});
-        var unused = CompletableFuture.completedFuture(work)
-                .thenCompose(Supplier::get)
-                .thenApply(TransactionServiceApi::unlessRefused)
-                .thenApply(response)
-                .whenComplete((answer, failure) -> {
-                    if (failure == null) {
-                        client.onNext(answer);
-                        client.onCompleted();
-                    } else {
-                        client.onError(status(failure.getCause()));
-                    }
-                });
+        // A listing fails while a coordinator loads its state, or a loop is overloaded.
+        Responder.serve(
+                client,
+                () -> work.get().thenApply(TransactionServiceApi::unlessRefused).thenApply(response),
+                failure ->
+                        new Failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, "this broker cannot answer now: " + failure));
     }
 
     private static <T> T unlessRefused(T reply) {
@@ -244,17 +232,6 @@ public final class TransactionServiceApi extends TransactionServiceGrpc.Transact
             case TransactionReply.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
             case GroupReply.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
             default -> reply;
-        };
-    }
-
-    private static Throwable status(Throwable failure) {
-        return switch (failure) {
-            case StatusRuntimeException refusal -> refusal;
-            case IllegalArgumentException malformed ->
-                GrpcErrors.exception(ErrorCode.INVALID_REQUEST, malformed.getMessage());
-            // A listing fails while a coordinator loads its state, or a loop is overloaded.
-            default ->
-                GrpcErrors.exception(ErrorCode.COORDINATOR_NOT_AVAILABLE, "this broker cannot answer now: " + failure);
         };
     }
 }

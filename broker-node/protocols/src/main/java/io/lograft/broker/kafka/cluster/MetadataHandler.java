@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.cluster;
 
 import io.lograft.access.Operation;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.kafka.admin.TopicCreation;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
@@ -12,6 +11,7 @@ import io.lograft.broker.kafka.security.RequestRules;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
+import io.lograft.model.Failure;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class MetadataHandler implements RequestHandler {
     }
 
     private MetadataResponseTopic answer(Caller caller, MetadataRequestTopic asked, Set<BrokerId> reachable) {
-        Optional<Refusal> refusal = RequestRules.ofTopic(caller, Operation.DESCRIBE, asked.name(), asked.topicId());
+        Optional<Failure> refusal = RequestRules.ofTopic(caller, Operation.DESCRIBE, asked.name(), asked.topicId());
         Optional<TopicImage> topic = cluster.topic(asked.name(), asked.topicId());
         if (topic.isPresent() && refusal.isEmpty()) {
             return described(topic.get(), reachable);

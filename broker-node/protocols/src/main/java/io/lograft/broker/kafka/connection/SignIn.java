@@ -4,7 +4,6 @@ import io.lograft.broker.access.Audit;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.access.login.SaslExchange;
@@ -14,6 +13,7 @@ import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
 import io.lograft.broker.usage.ConnectionMeters;
 import io.lograft.broker.usage.RequestMeters;
+import io.lograft.model.Failure;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
@@ -145,8 +145,8 @@ public final class SignIn {
 
     /** False where the client is not served, which ends the connection: Kafka's protocol has no answer for that. */
     public boolean admits() {
-        Optional<Refusal> refusal = hasFailed
-                ? Optional.of(Refusal.unauthenticated("a request after a failed sign-in"))
+        Optional<Failure> refusal = hasFailed
+                ? Optional.of(Failure.unauthenticated("a request after a failed sign-in"))
                 : gatekeeper.refusalOf(identity);
         refusal.ifPresent(this::shutOut);
         return refusal.isEmpty();
@@ -163,7 +163,7 @@ public final class SignIn {
         }
     }
 
-    private void shutOut(Refusal why) {
+    private void shutOut(Failure why) {
         hasFailed = true;
         logins.failed(PROTOCOL, host, why);
         connection.close();
@@ -180,7 +180,7 @@ public final class SignIn {
             logins.failed(
                     PROTOCOL,
                     host,
-                    Refusal.unauthenticated(
+                    Failure.unauthenticated(
                             isEncrypted
                                     ? "the mechanism " + request.mechanism() + " is not served"
                                     : "SASL is served over TLS only: SASL_SSL"));
@@ -201,7 +201,7 @@ public final class SignIn {
                 call.answer(response.setAuthBytes(answer).setSessionLifetimeMs(lifeMs));
                 return;
             }
-            Refusal refusal = RefusedException.in(failure);
+            Failure refusal = RefusedException.in(failure);
             if (refusal.code().isRetriable()) {
                 // Clients give up at any answer, and try again after a broken connection.
                 connection.close();
@@ -258,7 +258,7 @@ public final class SignIn {
         if (hasUsedSasl && !proven.name().equals(identity.name())) {
             throw RefusedException.unauthenticated("a connection cannot change its user");
         }
-        gatekeeper.refusalOf(proven).ifPresent(Refusal::raise);
+        gatekeeper.refusalOf(proven).ifPresent(RefusedException::raise);
         gatekeeper.audit().write(Audit.Event.LOGIN, proven, "protocol", PROTOCOL);
         identify(proven);
         hasUsedSasl = true;

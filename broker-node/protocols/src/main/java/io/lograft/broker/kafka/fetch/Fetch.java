@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.fetch;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
@@ -21,6 +20,7 @@ import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -113,7 +113,7 @@ final class Fetch {
             FetchableTopicResponse answer =
                     new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
             response.responses().add(answer);
-            Optional<Refusal> denial =
+            Optional<Failure> denial =
                     RequestRules.ofTopic(call.caller(), Operation.READ, topic.topic(), topic.topicId());
             for (FetchPartition asked : topic.partitions()) {
                 PartitionData partition = new PartitionData()

@@ -1,6 +1,5 @@
 package io.lograft.broker.kafka.group;
 
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
@@ -9,6 +8,7 @@ import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.broker.kafka.transaction.TransactionRefusals;
 import io.lograft.broker.transaction.service.TransactionCoordination;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.BrokerAddress;
 import java.util.List;
 import java.util.Optional;
@@ -64,9 +64,9 @@ public final class CoordinatorHandler implements RequestHandler {
         }));
     }
 
-    private FindCoordinatorResponseData.Coordinator answer(String key, CoordinatorLocation coordinator, int listener) {
+    private FindCoordinatorResponseData.Coordinator answer(String key, Destination coordinator, int listener) {
         return switch (coordinator) {
-            case CoordinatorLocation.Found found -> {
+            case Destination.Found found -> {
                 Optional<BrokerAddress> address = cluster.address(found.broker(), listener);
                 yield address.isEmpty()
                         ? refused(
@@ -79,14 +79,13 @@ public final class CoordinatorHandler implements RequestHandler {
                                 .setHost(address.get().host())
                                 .setPort(address.get().port());
             }
-            case CoordinatorLocation.Missing missing ->
+            case Destination.Missing missing ->
                 refused(key, KafkaErrors.of(ApiKeys.FIND_COORDINATOR, missing.code()), missing.message());
         };
     }
 
-    private FindCoordinatorResponseData.Coordinator ofTransaction(
-            Call call, String key, CoordinatorLocation coordinator) {
-        if (coordinator instanceof CoordinatorLocation.Missing missing
+    private FindCoordinatorResponseData.Coordinator ofTransaction(Call call, String key, Destination coordinator) {
+        if (coordinator instanceof Destination.Missing missing
                 && !missing.code().isRetriable()) {
             refusals.refused(call, missing.message());
             return refused(key, TransactionRefusals.ofCoordinatorSearch(call.version()), missing.message());

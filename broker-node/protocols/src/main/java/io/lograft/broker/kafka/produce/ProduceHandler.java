@@ -3,7 +3,6 @@ package io.lograft.broker.kafka.produce;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.connection.RequestHandler;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
@@ -16,6 +15,7 @@ import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.RecordFault;
@@ -69,7 +69,7 @@ public final class ProduceHandler implements RequestHandler {
         for (TopicProduceData topic : request.topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
                 int at = index++;
-                Optional<Refusal> refusal = refusal(call.caller(), transactionalId, topic, data);
+                Optional<Failure> refusal = refusal(call.caller(), transactionalId, topic, data);
                 if (refusal.isPresent()) {
                     answers.take(
                             at,
@@ -115,7 +115,7 @@ public final class ProduceHandler implements RequestHandler {
                 : ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
     }
 
-    private static Optional<Refusal> refusal(
+    private static Optional<Failure> refusal(
             Caller caller, String transactionalId, TopicProduceData topic, PartitionProduceData data) {
         return RequestRules.ofTopic(caller, Operation.WRITE, topic.name(), topic.topicId())
                 .or(() -> data.records() instanceof MemoryRecords records
@@ -124,7 +124,7 @@ public final class ProduceHandler implements RequestHandler {
     }
 
     /** The batch is not checked yet. One that is transactional without an id is refused later, as invalid. */
-    private static Optional<Refusal> refusalOfProducer(Caller caller, String transactionalId, ByteBuffer batch) {
+    private static Optional<Failure> refusalOfProducer(Caller caller, String transactionalId, ByteBuffer batch) {
         boolean isTransactional = !transactionalId.isEmpty()
                 && batch.remaining() >= BatchHeader.SIZE_BYTES
                 && BatchHeader.read(batch, batch.position()).isTransactional();

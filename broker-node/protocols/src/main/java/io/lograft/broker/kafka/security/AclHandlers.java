@@ -3,13 +3,14 @@ package io.lograft.broker.kafka.security;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.service.AccessChanges;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +76,7 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
     public void delete(Call call) {
         List<AclBindingFilter> filters = ((DeleteAclsRequest) Denials.parsed(call, call.request())).filters();
         if (filters.size() > FILTERS_MAX) {
-            new Refusal(ErrorCode.INVALID_REQUEST, "a request has at most " + FILTERS_MAX + " filters").raise();
+            throw new RefusedException(ErrorCode.INVALID_REQUEST, "a request has at most " + FILTERS_MAX + " filters");
         }
         Set<AclBinding> left = new LinkedHashSet<>(stored(call));
         List<AccessRule> rules = new ArrayList<>();
@@ -92,12 +93,12 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
         call.answerWith(changes.alter(call.caller(), List.of(), rules)
                 .thenApply(reply -> reply.isOk()
                         ? response
-                        : Denials.of(call, call.request(), new Refusal(reply.error(), reply.message()))));
+                        : Denials.of(call, call.request(), new Failure(reply.error(), reply.message()))));
     }
 
     private List<AclBinding> stored(Call call) {
         if (call.caller().gatekeeper().mode() == SecurityMode.OPEN) {
-            AccessChanges.DISABLED.raise();
+            throw new RefusedException(AccessChanges.DISABLED);
         }
         return cluster.access(AccessRule.class).map(AclHandlers::binding).toList();
     }

@@ -1,9 +1,9 @@
 package io.lograft.broker.kafka.security;
 
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class Denials {
     }
 
     /** For all that the request asks. */
-    public static ApiMessage of(Call call, ApiMessage request, Refusal why) {
+    public static ApiMessage of(Call call, ApiMessage request, Failure why) {
         Errors error = why.code() == ErrorCode.UNKNOWN_TOPIC
                 ? Errors.UNKNOWN_TOPIC_ID
                 : KafkaErrors.of(call.api(), why.code());
@@ -47,11 +47,11 @@ public final class Denials {
     static <Q extends ApiMessage, I, R extends ApiMessage, O extends Message> void each(
             Call call,
             Function<Q, Collection<I>> items,
-            Function<I, Optional<Refusal>> judge,
+            Function<I, Optional<Failure>> judge,
             Function<R, Collection<O>> results) {
         Q request = call.request();
         List<I> asked = List.copyOf(items.apply(request));
-        List<Optional<Refusal>> verdicts = asked.stream().map(judge).toList();
+        List<Optional<Failure>> verdicts = asked.stream().map(judge).toList();
         if (verdicts.stream().allMatch(Optional::isEmpty)) {
             return;
         }

@@ -13,12 +13,13 @@ import static io.lograft.access.Operation.WRITE;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
-import io.lograft.broker.access.Refusal;
+import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
 import io.lograft.broker.kafka.mapping.KafkaFields;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -271,10 +272,9 @@ public record RequestRules(Call call) {
                 call.amend((ListGroupsResponseData all) ->
                         all.groups().removeIf(group -> !call.caller().maySeeGroup(group.groupId())));
             default ->
-                new Refusal(
-                                ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
-                                call.api().name + " has no rule that says who may send it")
-                        .raise();
+                throw new RefusedException(
+                        ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+                        call.api().name + " has no rule that says who may send it");
         }
     }
 
@@ -422,14 +422,14 @@ public record RequestRules(Call call) {
     }
 
     private void demand(Operation operation, Resource resource) {
-        call.caller().refusal(operation, resource).ifPresent(Refusal::raise);
+        call.caller().refusal(operation, resource).ifPresent(RefusedException::raise);
     }
 
-    private Optional<Refusal> ofGroup(Operation operation, String group) {
+    private Optional<Failure> ofGroup(Operation operation, String group) {
         return call.caller().refusal(operation, Resource.group(group));
     }
 
-    private Optional<Refusal> ofSettings(Operation operation, byte type, String name, Supplier<String> details) {
+    private Optional<Failure> ofSettings(Operation operation, byte type, String name, Supplier<String> details) {
         Resource resource = switch (type) {
             case KafkaFields.TOPIC_CONFIG -> Resource.topic(name);
             case KafkaFields.GROUP_CONFIG -> Resource.group(name);
@@ -440,19 +440,19 @@ public record RequestRules(Call call) {
 
     private void demandChange(Operation operation) {
         ApiMessage request = call.request();
-        call.caller().refusal(operation, Resource.CLUSTER, request::toString).ifPresent(Refusal::raise);
+        call.caller().refusal(operation, Resource.CLUSTER, request::toString).ifPresent(RefusedException::raise);
     }
 
-    private Optional<Refusal> ofTopic(Operation operation, String name, Supplier<String> details) {
+    private Optional<Failure> ofTopic(Operation operation, String name, Supplier<String> details) {
         return call.caller().refusal(operation, Resource.topic(name), details);
     }
 
-    private Optional<Refusal> ofTopic(Operation operation, String name) {
+    private Optional<Failure> ofTopic(Operation operation, String name) {
         return call.caller().refusal(operation, Resource.topic(name));
     }
 
     /** For the topic that {@link KafkaCluster#topic} finds: by its name, if the request has one. */
-    public static Optional<Refusal> ofTopic(Caller caller, Operation operation, String name, Uuid id) {
+    public static Optional<Failure> ofTopic(Caller caller, Operation operation, String name, Uuid id) {
         return name != null && !name.isEmpty()
                 ? caller.refusal(operation, Resource.topic(name))
                 : caller.refusal(operation, KafkaCluster.topicId(id));

@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.share;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.kafka.connection.Call;
@@ -14,6 +13,7 @@ import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class ShareCall {
     private final ShareSessions sessions;
     private final Call call;
     private final ShareAsk ask;
-    private final Map<TopicId, Optional<Refusal>> denials = new HashMap<>();
+    private final Map<TopicId, Optional<Failure>> denials = new HashMap<>();
     private ShareSession session;
 
     /**
@@ -137,14 +137,14 @@ final class ShareCall {
     }
 
     /** A member that has lost its right cannot settle its records any more, so they go to others at once. */
-    private Optional<Refusal> groupDenial() {
-        Optional<Refusal> denial =
+    private Optional<Failure> groupDenial() {
+        Optional<Failure> denial =
                 call.caller().refusal(Operation.READ, Resource.group(ask.key().group()));
         denial.ifPresent(why -> sessions.closeOwn(call, ask.key()));
         return denial;
     }
 
-    private Optional<Refusal> denial(TopicId topic) {
+    private Optional<Failure> denial(TopicId topic) {
         return denials.computeIfAbsent(topic, id -> call.caller().refusal(Operation.READ, id));
     }
 
@@ -227,7 +227,7 @@ final class ShareCall {
     /** A right may have been revoked, or the memory used up, while the fetch waited. No attempt is counted then. */
     private Acquired handOut(Acquired acquired, Pool.Lease memory) {
         PartitionId id = acquired.partition();
-        Optional<Refusal> denial = call.caller()
+        Optional<Failure> denial = call.caller()
                 .refusal(Operation.READ, Resource.group(ask.key().group()))
                 .or(() -> call.caller().refusal(Operation.READ, id.topic()));
         if (denial.isEmpty() && acquired.sizeBytes() <= environment.memory().firstBatchBytesMax(memory)) {

@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.share;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
@@ -15,6 +14,7 @@ import io.lograft.broker.queue.service.QueueCoordination.QueueTopics;
 import io.lograft.broker.queue.service.ShareGroups;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,7 +105,7 @@ public final class ShareOffsetHandlers {
 
     private CompletableFuture<DescribeShareGroupOffsetsResponseTopic> describe(
             Call call, String queue, String topic, List<Integer> partitions) {
-        Optional<Refusal> denial = call.caller().refusal(Operation.DESCRIBE, Resource.topic(topic));
+        Optional<Failure> denial = call.caller().refusal(Operation.DESCRIBE, Resource.topic(topic));
         List<CompletableFuture<DescribeShareGroupOffsetsResponsePartition>> described = partitions.stream()
                 .distinct()
                 .map(number -> command(queue, topic, number, denial, new QueueCommand.Describe())
@@ -168,7 +168,7 @@ public final class ShareOffsetHandlers {
     private CompletableFuture<AlterShareGroupOffsetsResponseTopic> alter(
             Call call, String queue, AlterShareGroupOffsetsRequestTopic asked) {
         String topic = asked.topicName();
-        Optional<Refusal> denial = call.caller().refusal(Operation.READ, Resource.topic(topic));
+        Optional<Failure> denial = call.caller().refusal(Operation.READ, Resource.topic(topic));
         List<CompletableFuture<AlterShareGroupOffsetsResponsePartition>> altered = asked.partitions().stream()
                 .map(partition -> command(
                                 queue,
@@ -191,7 +191,7 @@ public final class ShareOffsetHandlers {
 
     public void delete(Call call) {
         DeleteShareGroupOffsetsRequestData request = call.request();
-        Map<String, Optional<Refusal>> denials = new LinkedHashMap<>();
+        Map<String, Optional<Failure>> denials = new LinkedHashMap<>();
         request.topics()
                 .forEach(topic -> denials.computeIfAbsent(
                         topic.topicName(), name -> call.caller().refusal(Operation.READ, Resource.topic(name))));
@@ -206,7 +206,7 @@ public final class ShareOffsetHandlers {
     }
 
     private DeleteShareGroupOffsetsResponseData deleted(
-            Call call, Map<String, Optional<Refusal>> denials, QueueTopics outcome) {
+            Call call, Map<String, Optional<Failure>> denials, QueueTopics outcome) {
         var answer = new DeleteShareGroupOffsetsResponseData();
         if (outcome.error() != ErrorCode.NONE) {
             answer.setErrorCode(KafkaErrors.code(call.api(), outcome.error())).setErrorMessage(outcome.message());
@@ -228,7 +228,7 @@ public final class ShareOffsetHandlers {
     }
 
     private CompletableFuture<QueueReport> command(
-            String queue, String topic, int number, Optional<Refusal> denial, QueueCommand command) {
+            String queue, String topic, int number, Optional<Failure> denial, QueueCommand command) {
         if (denial.isPresent()) {
             return CompletableFuture.completedFuture(
                     QueueReport.refused(denial.get().code(), denial.get().message()));
@@ -241,7 +241,7 @@ public final class ShareOffsetHandlers {
     }
 
     /** A denied caller does not learn whether the topic exists. */
-    private Uuid idOf(String topic, Optional<Refusal> denial) {
+    private Uuid idOf(String topic, Optional<Failure> denial) {
         return cluster.image()
                 .topic(topic)
                 .filter(known -> denial.isEmpty())

@@ -2,7 +2,6 @@ package io.lograft.broker.kafka.transaction;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.access.Refusal;
 import io.lograft.broker.kafka.connection.Call;
 import io.lograft.broker.kafka.mapping.KafkaCluster;
 import io.lograft.broker.kafka.mapping.KafkaErrors;
@@ -13,6 +12,7 @@ import io.lograft.broker.participant.TransactionReply;
 import io.lograft.broker.transaction.service.TransactionCoordination;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.record.TransactionMarker.Outcome;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ public final class TransactionHandlers {
         boolean isAnyRefused = false;
         for (AddPartitionsToTxnTopic topic : request.v3AndBelowTopics()) {
             AddPartitionsToTxnTopicResult results = new AddPartitionsToTxnTopicResult().setName(topic.name());
-            Optional<Refusal> denial = call.caller().refusal(Operation.WRITE, Resource.topic(topic.name()));
+            Optional<Failure> denial = call.caller().refusal(Operation.WRITE, Resource.topic(topic.name()));
             Optional<TopicImage> known = cluster.image().topic(topic.name());
             for (int number : topic.partitions()) {
                 AddPartitionsToTxnPartitionResult result =
@@ -89,7 +89,7 @@ public final class TransactionHandlers {
                         || known.flatMap(found -> found.partition(number)).isEmpty()) {
                     isAnyRefused = true;
                     result.setPartitionErrorCode(KafkaErrors.code(
-                            call.api(), denial.map(Refusal::code).orElse(ErrorCode.UNKNOWN_PARTITION)));
+                            call.api(), denial.map(Failure::code).orElse(ErrorCode.UNKNOWN_PARTITION)));
                 } else {
                     accepted.add(result);
                     participants.add(new Participant.Partition(

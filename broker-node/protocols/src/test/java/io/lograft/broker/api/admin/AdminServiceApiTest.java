@@ -15,6 +15,7 @@ import io.lograft.broker.service.LeaderDeletions;
 import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.TopicChanges;
 import io.lograft.broker.service.quorum.QuorumReader;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumStatus;
@@ -65,7 +66,8 @@ final class AdminServiceApiTest {
             cluster,
             new TopicChanges(cluster, DEFAULTS, cluster::image),
             new QuorumAdmin(
-                    new QuorumReader(new Facts(), broker -> Optional.empty()),
+                    new QuorumReader(
+                            new Facts(), leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                     broker -> CompletableFuture.completedFuture(Optional.of(new Voter(
                             VoterAddress.parse("1@a:7401"), broker.value() == 2 ? "ba9876543210" : "0123456789ab"))),
                     this::change),

@@ -12,6 +12,7 @@ import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.proto.v1.RestoreClusterRequest;
@@ -34,7 +35,7 @@ public final class ClusterRestore {
     /** If a restore still runs on another broker after all, the two only repeat each other's steps. */
     private static final long ABANDONED_AFTER_MS = 30_000;
 
-    private static final long PATIENCE_MS_MAX = 600_000;
+    private static final Backoff PATIENCE = new Backoff(ABANDONED_AFTER_MS, 600_000);
 
     /** Stores users, ACLs and quotas in the name of the caller. */
     public interface Access {
@@ -88,7 +89,7 @@ public final class ClusterRestore {
             progress = reached;
             progressMs = nowMs;
         } else if (nowMs - progressMs >= patienceMs && image.isFirstLive(self)) {
-            patienceMs = Math.min(2 * patienceMs, PATIENCE_MS_MAX);
+            patienceMs = PATIENCE.afterMs(patienceMs);
             progressMs = nowMs;
             LOG.info("continuing the restore of this cluster, which has made no progress");
             RestoreClusterRequest request = RestoreClusterRequest.newBuilder()

@@ -2,18 +2,13 @@ package io.lograft.broker.remote.restore;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.queue.LetterPlace;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueReport;
 import io.lograft.broker.queue.service.ShareGroups;
 import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.model.BrokerId;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -27,18 +22,13 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import io.lograft.wire.WireBytes;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Takes saved offsets to the coordinators, on whichever brokers they are. */
-public record OffsetDelivery(
-        ShareGroups local, Function<BrokerId, Optional<? extends Channel>> channels, RestoreContext context)
-        implements RestoredOffsets {
+public record OffsetDelivery(ShareGroups local, PeerCalls peers, RestoreContext context) implements RestoredOffsets {
     private static final long CALL_MS = 30_000;
     private static final long PAUSE_MS = 200;
 
@@ -119,41 +109,18 @@ public record OffsetDelivery(
     private <Q, R> CompletableFuture<R> ask(String group, MethodDescriptor<Q, R> method, Q request) {
         return local.groups()
                 .find(group)
-                .thenComposeAsync(location -> call(channelTo(location), method, request), context.work());
+                .thenComposeAsync(
+                        coordinator -> peers.askAsBroker(coordinator, method, request, CALL_MS)
+                                .handleAsync(OffsetDelivery::unlessFailed, context.work()),
+                        context.work());
     }
 
-    private Channel channelTo(CoordinatorLocation location) {
-        return switch (location) {
-            case CoordinatorLocation.Found(BrokerId broker) ->
-                channels.apply(broker)
-                        .orElseThrow(() ->
-                                new RestoreException(ErrorCode.UNAVAILABLE, "broker " + broker + " is not known here"));
-            case CoordinatorLocation.Missing(ErrorCode code, String message) ->
-                throw new RestoreException(code, message);
-        };
-    }
-
-    private <Q, R> CompletableFuture<R> call(Channel channel, MethodDescriptor<Q, R> method, Q request) {
-        CompletableFuture<R> answer = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_MS, TimeUnit.MILLISECONDS);
-        ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<R>() {
-            @Override
-            public void onNext(R response) {
-                context.work().execute(() -> answer.complete(response));
-            }
-
-            @Override
-            public void onError(Throwable failed) {
-                RemoteError error = GrpcErrors.of(failed);
-                context.work()
-                        .execute(() ->
-                                answer.completeExceptionally(new RestoreException(error.code(), error.message())));
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
-        return answer;
+    private static <R> R unlessFailed(R response, Throwable failure) {
+        if (failure != null) {
+            RemoteError error = GrpcErrors.of(failure);
+            throw new RestoreException(error.code(), error.message());
+        }
+        return response;
     }
 
     private CompletableFuture<Void> patiently(Supplier<CompletableFuture<?>> attempt) {

@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.Backoff;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,13 +20,13 @@ record PatientStore(StoreCalls store, LongFunction<CompletableFuture<Void>> paus
     /** The pauses between them add up to about 13 seconds. */
     static final int ATTEMPTS = 8;
 
-    private static final long FIRST_PAUSE_MS = 100;
+    private static final Backoff PAUSES = new Backoff(100, Long.MAX_VALUE);
 
     private <T> CompletableFuture<T> patiently(Supplier<CompletableFuture<T>> call, int failures) {
         return call.get()
                 .exceptionallyCompose(failure -> failures + 1 == ATTEMPTS || StoreException.isLoss(failure)
                         ? CompletableFuture.failedFuture(failure)
-                        : pause.apply(FIRST_PAUSE_MS << failures).thenCompose(over -> patiently(call, failures + 1)));
+                        : pause.apply(PAUSES.delayMs(failures + 1)).thenCompose(over -> patiently(call, failures + 1)));
     }
 
     @Override

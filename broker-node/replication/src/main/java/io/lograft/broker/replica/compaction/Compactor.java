@@ -11,6 +11,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.model.Backoff;
 import io.lograft.model.PartitionId;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -321,7 +322,8 @@ public final class Compactor implements AutoCloseable {
     private void failed(PartitionRuntime partition, IOException failure) {
         SetAside former = setAside.get(partition.id());
         long pauseMaxMs = failure instanceof DiskFullException ? FULL_DISK_PAUSE_MS_MAX : SET_ASIDE_MS_MAX;
-        long pauseMs = Math.min(pauseMaxMs, former == null ? Math.max(1, settings.backoffMs()) : 2 * former.pauseMs());
+        long pauseMs = new Backoff(Math.max(1, settings.backoffMs()), pauseMaxMs)
+                .afterMs(former == null ? 0 : former.pauseMs());
         setAside.put(partition.id(), new SetAside(clock.nowMs() + pauseMs, pauseMs));
         figures.failed();
         if (failure instanceof DiskFullException) {

@@ -10,6 +10,7 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.model.Backoff;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.ReplicateRequest;
@@ -37,8 +38,7 @@ public final class LeaderConnections implements AutoCloseable {
     private static final MethodDescriptor<ReplicateRequest, LeaderMessage> REPLICATE =
             LeaderMessage.method(ByteBufAllocator.DEFAULT);
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnections.class);
-    private static final long RETRY_MS_MIN = 50;
-    private static final long RETRY_MS_MAX = 1_000;
+    private static final Backoff PAUSES = new Backoff(50, 1_000);
 
     private final EventLoop loop;
     private final PeerChannels channels;
@@ -158,7 +158,7 @@ public final class LeaderConnections implements AutoCloseable {
         private LeaderStream stream;
         private boolean isOpen;
         private boolean isDropped;
-        private long retryMs = RETRY_MS_MIN;
+        private long pauseMs;
 
         private Link(Leader leader, StreamKind kind) {
             this.leader = leader;
@@ -174,7 +174,7 @@ public final class LeaderConnections implements AutoCloseable {
         }
 
         private void openUnlessPausing() {
-            if (stream == null && retryMs == RETRY_MS_MIN) {
+            if (stream == null && pauseMs == 0) {
                 open();
             }
         }
@@ -202,7 +202,7 @@ public final class LeaderConnections implements AutoCloseable {
                 return;
             }
             isOpen = true;
-            retryMs = RETRY_MS_MIN;
+            pauseMs = 0;
             streams.put(which.id(), which);
             LOG.info("{} stream {} to broker {} is open", kind, which.id(), leader.id);
             for (PartitionId partition : leader.partitions) {
@@ -228,8 +228,8 @@ public final class LeaderConnections implements AutoCloseable {
 
         private void retryLater() {
             if (!isDropped && !isClosed) {
-                loop.schedule(retryMs, this::open);
-                retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
+                pauseMs = PAUSES.afterMs(pauseMs);
+                loop.schedule(pauseMs, this::open);
             }
         }
 

@@ -33,8 +33,8 @@ public final class QuorumReader {
 
     /** Asks another broker for its own view. */
     public interface LeaderCall {
-        /** Empty where the broker cannot be reached; fails where it does not answer. */
-        Optional<CompletableFuture<QuorumView>> ask(BrokerId leader);
+        /** Fails where the broker does not answer. */
+        CompletableFuture<QuorumView> ask(BrokerId leader);
     }
 
     public QuorumReader(Facts facts, LeaderCall leaderCall) {
@@ -46,7 +46,7 @@ public final class QuorumReader {
     public CompletableFuture<Optional<QuorumView>> describe() {
         return facts.controller()
                 .filter(leader -> !leader.equals(facts.self()))
-                .flatMap(leaderCall::ask)
+                .map(leaderCall::ask)
                 .map(answer -> answer.handle((view, failure) -> failure == null ? Optional.of(view) : ownView()))
                 .orElseGet(() -> CompletableFuture.completedFuture(ownView()));
     }

@@ -1,10 +1,10 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.group.MemberEffect;
 import io.lograft.client.core.group.MemberEvent;
 import io.lograft.client.core.group.Membership;
 import io.lograft.client.core.group.StartCommits;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;

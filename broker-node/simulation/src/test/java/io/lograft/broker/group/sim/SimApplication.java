@@ -1,11 +1,11 @@
 package io.lograft.broker.group.sim;
 
-import io.lograft.client.core.Failure;
 import io.lograft.client.core.fetch.LogEdge;
 import io.lograft.client.core.fetch.LogPlace;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.MemberCore;
 import io.lograft.client.core.group.PendingAssignments;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayDeque;

@@ -68,7 +68,7 @@ final class BrokerRestores {
         clusters = new ClusterRestore(
                 context,
                 Optional.of(URL),
-                new OffsetDelivery(broker.shareGroups(), process.member().peers()::channelTo, context));
+                new OffsetDelivery(broker.shareGroups(), process.member().peers(), context));
         TakenOverKeys takenOver = new TakenOverKeys(
                 context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs());
         loop.scheduleEvery(LOOK_MS, takenOver::sweepIfDue);

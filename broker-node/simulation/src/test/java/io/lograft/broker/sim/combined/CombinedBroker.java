@@ -156,7 +156,7 @@ final class CombinedBroker {
                         process.brokerId(),
                         session::image,
                         barrier::pass,
-                        member.peers()::channelTo,
+                        member.peers(),
                         topic(InternalTopic.TRANSACTIONS),
                         topic(InternalTopic.OFFSETS)),
                 new TransactionCoordinators.Local(
@@ -173,7 +173,7 @@ final class CombinedBroker {
                 new QueueLeaders.Cluster(
                         process.brokerId(),
                         session::image,
-                        member.peers()::channelTo,
+                        member.peers(),
                         topic(InternalTopic.QUEUES),
                         QueueNames.of(groups, topic(InternalTopic.OFFSETS)),
                         deadLetterTopics()::topicAdded),
@@ -300,7 +300,7 @@ final class CombinedBroker {
     }
 
     private CommittedRedrives redriveGroup() {
-        return new CommittedRedrives(groups, member.peers()::channelTo);
+        return new CommittedRedrives(groups, member.peers());
     }
 
     /** Empty while there is no controller. */

@@ -2,7 +2,6 @@ package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
-import io.lograft.broker.coordinator.CoordinatorLocation;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.GroupRequest;
 import io.lograft.broker.mirror.MirrorException;
@@ -15,6 +14,7 @@ import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.service.read.ReadSource;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.SimWorld;
+import io.lograft.broker.transport.Destination;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MirrorChange;
@@ -140,8 +140,8 @@ final class MirrorHost implements MirrorPeers {
         return broker.groups()
                 .find(group)
                 .thenCompose(location -> switch (location) {
-                    case CoordinatorLocation.Found(BrokerId id) -> call(id, request);
-                    case CoordinatorLocation.Missing(ErrorCode code, String message) ->
+                    case Destination.Found(BrokerId id) -> call(id, request);
+                    case Destination.Missing(ErrorCode code, String message) ->
                         throw new MirrorException(code, message);
                 })
                 .thenApply(reply -> {

@@ -1,14 +1,15 @@
-package io.lograft.client.core;
-
-import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicId;
+package io.lograft.model;
 
 /**
- * Why something did not succeed, as a value.
+ * Why something was refused or did not succeed, as a value. The SDK and the brokers share it.
  *
  * @param message one sentence for a person, with the values that matter
  */
 public record Failure(ErrorCode code, String message) {
+    public static Failure unauthenticated(String message) {
+        return new Failure(ErrorCode.UNAUTHENTICATED, message);
+    }
+
     @Override
     public String toString() {
         return code + ": " + message;
