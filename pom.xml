@@ -49,6 +49,7 @@
     <jackson.version>2.22.1</jackson.version>
     <jackson.annotations.version>2.22</jackson.annotations.version>
     <wire.version>7.2.2</wire.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- grpc-core brings it anyway; the console and the command line write JSON with it. -->
     <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
@@ -148,6 +149,14 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>${jackson.annotations.version}</version></dependency>
+      <!-- Schemas and documents are JSON, never YAML. Formats such as date-time are not asserted. -->
+      <dependency>
+        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema-validator.version}</version>
+        <exclusions>
+          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
+          <exclusion><groupId>com.ethlo.time</groupId><artifactId>itu</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <!-- Of Avro and Wire only the parsers of schemas are used: no container files, and no code generators. -->
       <dependency>
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version>

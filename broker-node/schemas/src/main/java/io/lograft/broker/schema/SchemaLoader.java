@@ -7,7 +7,6 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.lograft.broker.schema.format.DecodeException;
 import io.lograft.broker.schema.format.InvalidSchemaException;
-import io.lograft.broker.schema.format.JsonPayloads;
 import io.lograft.broker.schema.format.PayloadSchema;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.broker.schema.format.SchemaFormat;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** Fetches one schema with all that it refers to, and parses it. Used once, by one thread. */
 final class SchemaLoader {
@@ -61,25 +61,19 @@ final class SchemaLoader {
         // topic's.
         Optional<Document> ofSubject = find(path + "&subject=" + encoded(subject));
         Document document = ofSubject.isPresent() ? ofSubject.get() : fetch(path, title);
-        if (document.type().equals(SchemaFormat.JSON.name())) {
-            // JSON is readable without its schema, so no reference is followed.
-            return new Loaded(new JsonPayloads(), 0);
+        SchemaFormat format = Stream.of(SchemaFormat.values())
+                .filter(known -> known.name().equals(document.type()))
+                .findFirst()
+                .orElseThrow(() -> new DecodeException(
+                        title + " cannot be used: its type " + document.type() + " is not supported"));
+        // JSON is readable without its schema, so no reference is followed.
+        if (format != SchemaFormat.JSON) {
+            addReferences(document, title);
         }
-        addReferences(document, title);
         try {
-            return new Loaded(
-                    switch (document.type()) {
-                        case "AVRO", "PROTOBUF" ->
-                            PayloadSchema.of(SchemaFormat.valueOf(document.type()), document.text(), sources);
-                        default -> throw new DecodeException("its type " + document.type() + " is not supported");
-                    },
-                    chars);
-        } catch (DecodeException | InvalidSchemaException | RuntimeException invalid) {
-            // The parsers report bad schemas with unchecked exceptions of many kinds.
-            throw new DecodeException(title + " cannot be used: " + DecodeException.detail(invalid));
-        } catch (StackOverflowError tooDeep) {
-            // The parsers recurse, and have no limit of their own. They keep no state that could be left damaged.
-            throw new DecodeException(title + " cannot be used: it is nested too deeply");
+            return new Loaded(PayloadSchema.of(format, document.text(), sources), chars);
+        } catch (InvalidSchemaException invalid) {
+            throw new DecodeException(title + " cannot be used: " + invalid.getMessage());
         }
     }
 

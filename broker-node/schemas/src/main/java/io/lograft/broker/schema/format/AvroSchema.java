@@ -69,6 +69,11 @@ final class AvroSchema extends ParsedSchema implements PayloadSchema {
     }
 
     @Override
+    public byte[] payloadOf(String json, String typeName) throws IOException {
+        return AvroWriter.encode(root, json);
+    }
+
+    @Override
     Findings reading(ParsedSchema writer, Comparison comparison) {
         return AvroCompatibility.of(root, ((AvroSchema) writer).root, comparison);
     }

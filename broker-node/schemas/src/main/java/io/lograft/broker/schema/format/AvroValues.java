@@ -1,9 +1,11 @@
 package io.lograft.broker.schema.format;
 
+import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -13,7 +15,9 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +26,7 @@ import java.util.UUID;
 import org.apache.avro.Schema;
 
 /**
- * Writes Avro's values as JSON that people read: times in ISO 8601, decimals as numbers, and other bytes in base64. A
+ * Avro's values in JSON that people read: times in ISO 8601, decimals as numbers, and other bytes in base64. A
  * union shows as the value of its branch.
  */
 final class AvroValues implements AvroSink {
@@ -123,6 +127,59 @@ final class AvroValues implements AvroSink {
         return digits.matches("-?[0-9]{1,9}") ? OptionalInt.of(Integer.parseInt(digits)) : OptionalInt.empty();
     }
 
+    /** The inverse of {@link #whole}. The inverses throw unchecked exceptions if a value does not fit. */
+    static long wholeOf(Schema schema, JsonPrimitive value) {
+        if (value.isNumber()) {
+            return value.getAsBigDecimal().longValueExact();
+        }
+        String type = logicalType(schema);
+        String text = value.getAsString();
+        if (type.equals("date")) {
+            return LocalDate.parse(text).toEpochDay();
+        }
+        if (type.startsWith("time-")) {
+            return unit(type).between(LocalTime.MIDNIGHT, LocalTime.parse(text));
+        }
+        if (!type.contains("timestamp-")) {
+            throw new NumberFormatException(text);
+        }
+        return unit(type)
+                .between(
+                        Instant.EPOCH,
+                        type.startsWith("local")
+                                ? LocalDateTime.parse(text).toInstant(ZoneOffset.UTC)
+                                : Instant.parse(text));
+    }
+
+    static double realOf(JsonPrimitive value) {
+        if (!value.isNumber() && !value.getAsString().matches("NaN|-?Infinity")) {
+            throw new NumberFormatException(value.getAsString());
+        }
+        return value.getAsDouble();
+    }
+
+    static byte[] bytesOf(Schema schema, JsonPrimitive value) {
+        OptionalInt scale = decimalScale(schema);
+        if (scale.isPresent() && value.isNumber()) {
+            BigInteger unscaled = value.getAsBigDecimal()
+                    .setScale(scale.getAsInt(), RoundingMode.UNNECESSARY)
+                    .unscaledValue();
+            byte[] digits = unscaled.toByteArray();
+            byte[] padded = new byte
+                    [Math.max(digits.length, schema.getType() == Schema.Type.FIXED ? schema.getFixedSize() : 0)];
+            Arrays.fill(padded, (byte) (unscaled.signum() < 0 ? -1 : 0));
+            System.arraycopy(digits, 0, padded, padded.length - digits.length, digits.length);
+            return padded;
+        }
+        if (!value.isString()) {
+            throw new IllegalArgumentException("bytes are written in Base64");
+        }
+        if (logicalType(schema).equals("uuid")) {
+            return HexFormat.of().parseHex(value.getAsString().replace("-", ""));
+        }
+        return Base64.getDecoder().decode(value.getAsString());
+    }
+
     private static String logicalType(Schema schema) {
         return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
     }
@@ -152,9 +209,12 @@ final class AvroValues implements AvroSink {
     }
 
     private static Instant instant(String logicalType, long value) {
-        ChronoUnit unit = logicalType.endsWith("millis")
+        return Instant.EPOCH.plus(value, unit(logicalType));
+    }
+
+    private static ChronoUnit unit(String logicalType) {
+        return logicalType.endsWith("millis")
                 ? ChronoUnit.MILLIS
                 : logicalType.endsWith("micros") ? ChronoUnit.MICROS : ChronoUnit.NANOS;
-        return Instant.EPOCH.plus(value, unit);
     }
 }

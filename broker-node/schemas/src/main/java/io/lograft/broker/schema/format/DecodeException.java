@@ -30,7 +30,12 @@ public final class DecodeException extends IOException {
 
     /** The first line of a library's message, which may quote a whole schema. */
     public static String detail(Exception failure) {
-        String line = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+        return shortened(String.valueOf(failure.getMessage()));
+    }
+
+    /** The beginning of the first line. */
+    static String shortened(String text) {
+        String line = text.lines().findFirst().orElse("");
         return line.length() > DETAIL_CHARS_MAX ? line.substring(0, DETAIL_CHARS_MAX) + "…" : line;
     }
 }

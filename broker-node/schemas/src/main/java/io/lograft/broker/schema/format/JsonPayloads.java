@@ -12,7 +12,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /** Puts the payloads of JSON Schema on one line. Numbers keep their digits. It does not validate by the schema. */
-public final class JsonPayloads implements PayloadSchema {
+final class JsonPayloads implements PayloadSchema {
     @Override
     public SchemaFormat format() {
         return SchemaFormat.JSON;

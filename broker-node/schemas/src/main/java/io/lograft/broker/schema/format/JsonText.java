@@ -38,6 +38,14 @@ final class JsonText {
         }
     }
 
+    static JsonElement parseRecord(String text) throws DecodeException {
+        try {
+            return parseSchema(text);
+        } catch (InvalidSchemaException malformed) {
+            throw new DecodeException(malformed.getMessage());
+        }
+    }
+
     /** Keys are sorted, and 1.0 is 1. */
     static String canonical(JsonElement value) {
         return normalized(value).toString();

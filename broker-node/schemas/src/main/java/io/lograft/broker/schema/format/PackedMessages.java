@@ -95,7 +95,8 @@ final class PackedMessages {
             addStandIn(name);
             content = BytesValue.of(bytes);
         } else {
-            content = printable(ProtobufPayloads.parse(type, bytes.newCodedInput()), depth + 1);
+            ProtobufWire.check(type, bytes.asReadOnlyByteBuffer(), ProtobufWire.Purpose.DECODING);
+            content = printable(new ProtobufMessage(type, bytes.asReadOnlyByteBuffer()).parsed(), depth + 1);
         }
         // The printer demands a slash, which some serializers leave out.
         return any.toBuilder()

@@ -43,7 +43,8 @@ public abstract class ParsedSchema {
         try {
             return switch (format) {
                 case AVRO -> AvroSchema.parse(text, references, origin);
-                case PROTOBUF, JSON -> throw new InvalidSchemaException("the format " + format + " is not supported");
+                case PROTOBUF -> ProtobufSchema.parse(text, references, origin);
+                case JSON -> JsonSchema.parse(text, references, origin);
             };
         } catch (RuntimeException invalid) {
             // The libraries report bad schemas with unchecked exceptions of many kinds.
@@ -81,6 +82,13 @@ public abstract class ParsedSchema {
 
     /** Throws, with the field and the reason, unless the payload fits the schema to its last byte. */
     public abstract void check(SchemaEnvelope envelope) throws IOException;
+
+    /**
+     * Encodes JSON, as {@link PayloadSchema} writes it, to what follows the schema's id in a record.
+     *
+     * @param typeName the full name of a Protobuf message; empty for the first
+     */
+    public abstract byte[] payloadOf(String json, String typeName) throws IOException;
 
     /** What keeps this schema from reading the records of {@code writer}, which has the same format. */
     abstract Findings reading(ParsedSchema writer, Comparison comparison);

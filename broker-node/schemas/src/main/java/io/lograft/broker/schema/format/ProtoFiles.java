@@ -2,14 +2,15 @@ package io.lograft.broker.schema.format;
 
 import com.google.protobuf.AnyProto;
 import com.google.protobuf.ApiProto;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DurationProto;
 import com.google.protobuf.EmptyProto;
 import com.google.protobuf.FieldMaskProto;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.SourceContextProto;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
@@ -31,12 +32,14 @@ import com.google.type.PhoneNumberProto;
 import com.google.type.PostalAddressProto;
 import com.google.type.QuaternionProto;
 import com.google.type.TimeOfDayProto;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Links a Protobuf schema with its imports. Each is a descriptor in base64, or .proto text. */
 final class ProtoFiles {
@@ -72,48 +75,104 @@ final class ProtoFiles {
             QuaternionProto.getDescriptor(),
             TimeOfDayProto.getDescriptor());
 
-    /** Kafka Connect's converter imports this type without a reference too. */
-    private static final SchemaSource CONNECT_DECIMAL = new SchemaSource(
-            "confluent/type/decimal.proto",
-            "syntax = \"proto3\"; package confluent.type;"
-                    + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }");
+    private static final int DESCRIPTOR_DEPTH_MAX = SchemaLimits.DEPTH_MAX + 10;
+
+    /** Those, and the files of Confluent's serializers. The decimal has two paths. */
+    private static final Map<String, FileDescriptor> KNOWN = known(
+            new SchemaSource(
+                    "confluent/type/decimal.proto",
+                    "syntax = 'proto3'; package confluent.type;"
+                            + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }"),
+            new SchemaSource(
+                    "confluent/types/decimal.proto",
+                    "syntax = 'proto3'; import public 'confluent/type/decimal.proto';"),
+            new SchemaSource(
+                    "confluent/type/variant.proto",
+                    "syntax = 'proto3'; package confluent.type;"
+                            + " message Variant { bytes metadata = 1; bytes value = 2; }"),
+            new SchemaSource("confluent/meta.proto", """
+                    syntax = 'proto3'; package confluent; import 'google/protobuf/descriptor.proto';
+                    message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; repeated Rule rules = 4; }
+                    message Rule { string name = 1; string doc = 2; string expr = 3; string sql = 4; }
+                    extend google.protobuf.FileOptions { Meta file_meta = 1088; }
+                    extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
+                    extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
+                    extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
+                    extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }
+                    """));
 
     private ProtoFiles() {}
 
-    /** Returns the last source's file. Each source comes after its imports. */
-    static FileDescriptor link(List<SchemaSource> sources) throws DecodeException {
+    private static Map<String, FileDescriptor> known(SchemaSource... sources) {
         Map<String, FileDescriptor> files = new HashMap<>();
         BUILT_IN.forEach(file -> files.put(file.getName(), file));
-        FileDescriptor last = add(CONNECT_DECIMAL, files);
         for (SchemaSource source : sources) {
-            last = add(source, files);
+            try {
+                files.put(source.name(), build(source, files, ParsedSchema.Origin.NEW));
+            } catch (IOException invalid) {
+                throw new IllegalStateException(source.name(), invalid);
+            }
         }
-        return last;
+        return Map.copyOf(files);
     }
 
-    private static FileDescriptor add(SchemaSource source, Map<String, FileDescriptor> files) throws DecodeException {
+    static boolean isDescriptor(String source) {
+        return BASE64.matcher(source).matches();
+    }
+
+    /** Each reference comes after its imports. */
+    static FileDescriptor link(String source, List<SchemaSource> references, ParsedSchema.Origin origin)
+            throws IOException {
+        Map<String, FileDescriptor> files = new HashMap<>(KNOWN);
+        for (SchemaSource reference : references) {
+            // Custom options must extend the library's own types, and not a copy of them.
+            if (!reference.name().equals(DescriptorProtos.getDescriptor().getName())) {
+                files.put(reference.name(), build(reference, files, ParsedSchema.Origin.STORED));
+            }
+        }
+        return build(new SchemaSource("default", source), files, origin);
+    }
+
+    private static FileDescriptor build(
+            SchemaSource source, Map<String, FileDescriptor> files, ParsedSchema.Origin origin) throws IOException {
+        FileDescriptorProto parsed =
+                isDescriptor(source.text()) ? decoded(source.text()) : ProtoText.parse(source.text());
+        List<FileDescriptor> imports = new ArrayList<>();
+        for (String name : parsed.getDependencyList()) {
+            if (files.containsKey(name)) {
+                imports.add(files.get(name));
+            } else if (origin == ParsedSchema.Origin.NEW) {
+                throw new DecodeException("it imports " + name + "; register that file, and name it in the references");
+            }
+        }
         try {
-            FileDescriptorProto parsed = BASE64.matcher(source.text()).matches()
-                    ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(source.text()))
-                    : ProtoText.parse(source.text());
-            FileDescriptor[] imports = parsed.getDependencyList().stream()
-                    .map(files::get)
-                    .filter(Objects::nonNull)
-                    .toArray(FileDescriptor[]::new);
-            // An import that only defines options may be missing. If it defines a type that is used, parsing finds
-            // unknown fields.
-            FileDescriptor file = FileDescriptor.buildFrom(
-                    parsed.toBuilder()
-                            .setName(source.name())
-                            .clearService()
-                            .clearExtension()
-                            .build(),
-                    imports,
-                    true);
-            files.put(source.name(), file);
-            return file;
-        } catch (InvalidProtocolBufferException | DescriptorValidationException invalid) {
+            // A stored schema may lack an import that only defines options. A type from it would have no known fields.
+            return FileDescriptor.buildFrom(
+                    parsed.toBuilder().setName(source.name()).build(),
+                    imports.toArray(FileDescriptor[]::new),
+                    origin == ParsedSchema.Origin.STORED);
+        } catch (DescriptorValidationException invalid) {
             throw new DecodeException(DecodeException.detail(invalid));
         }
+    }
+
+    private static FileDescriptorProto decoded(String base64) throws DecodeException {
+        try {
+            CodedInputStream in =
+                    CodedInputStream.newInstance(Base64.getDecoder().decode(base64));
+            in.setRecursionLimit(DESCRIPTOR_DEPTH_MAX);
+            return FileDescriptorProto.parseFrom(in);
+        } catch (IOException | IllegalArgumentException malformed) {
+            throw new DecodeException("it is neither .proto text nor a descriptor in Base64, or is nested too deeply");
+        }
+    }
+
+    /** The messages of a file, each before those within it. */
+    static Stream<Descriptor> messages(FileDescriptor file) {
+        return file.getMessageTypes().stream().flatMap(ProtoFiles::withNested);
+    }
+
+    private static Stream<Descriptor> withNested(Descriptor type) {
+        return Stream.concat(Stream.of(type), type.getNestedTypes().stream().flatMap(ProtoFiles::withNested));
     }
 }

@@ -1,5 +1,8 @@
 package io.lograft.broker.schema.format;
 
+import static io.lograft.broker.schema.format.Schemas.backward;
+import static io.lograft.broker.schema.format.Schemas.envelope;
+import static io.lograft.broker.schema.format.Schemas.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +15,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class AvroSchemaTest {
+    static final String ORDER = json("""
+            {'type':'record','name':'shop.Order','fields':[
+             {'name':'to','type':['null',{'type':'record','name':'Address','fields':[{'name':'city','type':'string'}]}]},
+             {'name':'counts','type':{'type':'map','values':{'type':'array','items':'double'}}},
+             {'name':'state','type':{'type':'enum','name':'State','symbols':['NEW','PAID']}},
+             {'name':'placed','type':{'type':'long','logicalType':'timestamp-millis'}},
+             {'name':'total','type':{'type':'fixed','name':'Total','size':4,'logicalType':'decimal','precision':8,'scale':2}},
+             {'name':'gift','type':'boolean','default':false}]}
+            """);
+    static final String ORDER_JSON = json("{'to':{'city':'Köln'},'counts':{'a':[1.5],'b':[]},'state':'PAID',"
+            + "'placed':'2023-11-14T22:13:20.123Z','total':-12.50,'gift':false}");
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             true  | 'string' | {'type':'string'}
@@ -134,8 +149,25 @@ final class AvroSchemaTest {
                         refused -> assertThat(refused.isTooLarge()).isTrue());
     }
 
-    private static Verdict backward(ParsedSchema candidate, ParsedSchema earlier) {
-        return Verdict.backward(candidate, earlier, "version 3", CompatibilityPolicy.STRICT);
+    @Test
+    void encodesTheJsonThatItDecodes() throws Exception {
+        AvroSchema schema = (AvroSchema) parsed(ORDER);
+        byte[] payload = schema.payloadOf(ORDER_JSON.replace(json(",'gift':false"), ""), "");
+
+        assertThat(schema.render(envelope(payload), 1000).json()).isEqualTo(ORDER_JSON);
+        assertThatThrownBy(() -> schema.payloadOf(ORDER_JSON.replace("\"Köln\"", "5"), ""))
+                .hasMessage("a value is no string, in field 'to.city'");
+    }
+
+    @Test
+    void aPayloadThatDoesNotFitNamesItsField() throws Exception {
+        ParsedSchema schema = record("{'name':'n','type':'int'},{'name':'all','type':{'type':'array','items':'null'}}");
+
+        schema.check(envelope("020200"));
+        assertThatThrownBy(() -> schema.check(envelope("02020000"))).hasMessageContaining("1 bytes are left");
+        assertThatThrownBy(() -> schema.check(envelope("808080801000")))
+                .hasMessageContaining("for an int, in field 'n'");
+        assertThatThrownBy(() -> schema.check(envelope("028080808010"))).hasMessageContaining("far more values");
     }
 
     private static ParsedSchema record(String fields) throws InvalidSchemaException {
@@ -144,9 +176,5 @@ final class AvroSchemaTest {
 
     private static ParsedSchema parsed(String text) throws InvalidSchemaException {
         return ParsedSchema.ofNew(SchemaFormat.AVRO, json(text), List.of());
-    }
-
-    private static String json(String text) {
-        return text.replace('\'', '"');
     }
 }
