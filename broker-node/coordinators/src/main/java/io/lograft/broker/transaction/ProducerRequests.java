@@ -69,6 +69,7 @@ final class ProducerRequests {
         return fresh.isPresent() ? Optional.of(new ProducerEpoch(fresh.getAsLong(), firstEpoch)) : Optional.empty();
     }
 
+    /** {@code EndOutcomesTest} has a table of the outcomes. */
     static void end(long requestId, TransactionRequest.End request, TransactionalId id, TransactionTurn turn) {
         TransactionalIdImage image = id.image();
         ProducerEpoch asking = request.producer();
