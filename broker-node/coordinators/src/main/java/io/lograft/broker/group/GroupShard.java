@@ -10,24 +10,17 @@ import io.lograft.broker.group.GroupRequest.Delete;
 import io.lograft.broker.group.GroupRequest.DeleteOffsets;
 import io.lograft.broker.group.GroupRequest.Describe;
 import io.lograft.broker.group.GroupRequest.FetchOffsets;
-import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
-import io.lograft.model.PartitionId;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * All groups of one partition of {@code __consumer_offsets}, at its leader. First every record of the partition is
@@ -50,6 +43,8 @@ public final class GroupShard {
     private final HeldRequests held = new HeldRequests(pending);
     private final GroupExpiry expiry;
     private final GroupMigration migration;
+    private final GroupViews views;
+    private final DeletionHandler deletions;
 
     private TopicCatalog topics;
 
@@ -66,7 +61,10 @@ public final class GroupShard {
         this.topics = topics;
         this.memberIds = memberIds;
         this.expiry = new GroupExpiry(settings, Collections.unmodifiableSortedMap(groups), offsets, pending);
-        this.migration = new GroupMigration(Collections.unmodifiableMap(groups), factory);
+        Map<String, Group> byId = Collections.unmodifiableMap(groups);
+        this.migration = new GroupMigration(byId, factory);
+        this.views = new GroupViews(byId, offsets, pending, outputs);
+        this.deletions = new DeletionHandler(byId, offsets, pending, outputs, expiry, views);
     }
 
     /** Takes over a record of the partition. */
@@ -162,11 +160,12 @@ public final class GroupShard {
                         requestId,
                         ifUpgraded(() -> CommitHandler.commit(commit, groups.get(commit.groupId()), markers, turn)));
             case GroupRequest.EndTransaction marker -> turn.reply(requestId, ifUpgraded(() -> end(marker, turn)));
-            case FetchOffsets fetch -> turn.reply(requestId, new GroupReply.Offsets(shownOffsets(fetch.groupId())));
-            case GroupRequest.FetchStableOffsets fetch -> turn.reply(requestId, stableOffsets(fetch));
-            case DeleteOffsets deletion -> turn.reply(requestId, deleteOffsets(deletion, turn));
+            case FetchOffsets fetch ->
+                turn.reply(requestId, new GroupReply.Offsets(views.shownOffsets(fetch.groupId(), topics)));
+            case GroupRequest.FetchStableOffsets fetch -> turn.reply(requestId, views.stableOffsets(fetch, topics));
+            case DeleteOffsets deletion -> turn.reply(requestId, deletions.deleteOffsets(deletion, turn));
             case Describe describe -> turn.reply(requestId, describe(describe.groupId(), turn));
-            case Delete delete -> turn.reply(requestId, delete(delete.groupId(), turn));
+            case Delete delete -> turn.reply(requestId, deletions.delete(delete.groupId(), turn));
             case GroupRequest.ConsumerHeartbeat heartbeat -> dispatch(requestId, heartbeat, GroupKind.CONSUMER, turn);
             case GroupRequest.Join join -> dispatch(requestId, join, GroupKind.CLASSIC, turn);
             case GroupRequest.Sync sync -> dispatch(requestId, sync, GroupKind.CLASSIC, turn);
@@ -196,7 +195,7 @@ public final class GroupShard {
             groups.get(groupId).handle(requestId, request, turn);
         } else if (!topics.hasKafkaParity()) {
             turn.refuse(requestId, ErrorCode.INVALID_REQUEST, InternalTopic.QUEUES.refusalBeforeUpgrade());
-        } else if (exists(groupId)) {
+        } else if (views.exists(groupId)) {
             turn.reply(requestId, GroupReply.Refused.noShareGroup(groupId));
         } else {
             Group created = factory.create(groupId, GroupKind.SHARE);
@@ -229,22 +228,6 @@ public final class GroupShard {
                 .map(record -> record instanceof Offset offset ? CommittedOffsets.lowered(offset, topics) : record)
                 .toList());
         return GroupReply.Done.INSTANCE;
-    }
-
-    /** Without the offsets that are kept only for the restore of a deleted topic. */
-    private SortedMap<PartitionId, CommittedOffset> shownOffsets(String groupId) {
-        SortedMap<PartitionId, CommittedOffset> shown = offsets.of(groupId);
-        shown.keySet().removeIf(partition -> topics.restorableEnd(partition).isPresent());
-        return shown;
-    }
-
-    private GroupReply stableOffsets(GroupRequest.FetchStableOffsets fetch) {
-        return new GroupReply.Offsets(
-                shownOffsets(fetch.groupId()),
-                pending.partitions(fetch.groupId()).stream()
-                        .filter(partition -> HeldRequests.concerns(fetch, partition))
-                        .filter(partition -> topics.restorableEnd(partition).isEmpty())
-                        .collect(Collectors.toSet()));
     }
 
     private void dispatch(long requestId, GroupRequest request, GroupKind protocol, Turn turn) {
@@ -287,74 +270,9 @@ public final class GroupShard {
     }
 
     private GroupReply describe(String groupId, Turn turn) {
-        return exists(groupId) ? new GroupReply.Described(overview(groupId)) : expiry.unknown(groupId, turn);
-    }
-
-    private boolean exists(String groupId) {
-        return groups.containsKey(groupId) || offsets.hasAny(groupId) || pending.hasAny(groupId);
-    }
-
-    private GroupOverview overview(String groupId) {
-        Group group = groups.get(groupId);
-        GroupOverview overview = group != null
-                ? group.describe()
-                : new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
-        return pending.hasAny(groupId) ? overview.with(pending.describe(groupId)) : overview;
-    }
-
-    private GroupReply delete(String groupId, Turn turn) {
-        Group group = groups.get(groupId);
-        if (!exists(groupId)) {
-            return expiry.unknown(groupId, turn);
-        }
-        if (group != null && !group.isEmpty()) {
-            return new GroupReply.Refused(
-                    ErrorCode.GROUP_NOT_EMPTY,
-                    "group '" + groupId + "' has "
-                            + Amount.of(group.describe().members().size(), "member"));
-        }
-        if (pending.hasAny(groupId)) {
-            return new GroupReply.Refused(
-                    ErrorCode.GROUP_NOT_EMPTY,
-                    inTransaction(pending.of(groupId).findFirst().orElseThrow()));
-        }
-        turn.append(expiry.removal(groupId));
-        turn.append(outputs.removal(groupId::equals));
-        return GroupReply.Done.INSTANCE;
-    }
-
-    private static String inTransaction(PendingOffsets.Entry entry) {
-        return "producer " + entry.transaction().producerId() + " has offsets of group '" + entry.groupId()
-                + "' pending in a transaction: wait until it ends, or abort it";
-    }
-
-    private GroupReply deleteOffsets(DeleteOffsets request, Turn turn) {
-        Group group = groups.get(request.groupId());
-        if (!exists(request.groupId())) {
-            return expiry.unknown(request.groupId(), turn);
-        }
-        Predicate<PartitionId> isRead =
-                partition -> group != null && !group.isEmpty() && group.mayRead(partition.topic(), topics);
-        Map<PartitionId, GroupReply.CommitResult> refusals = new HashMap<>();
-        pending.of(request.groupId())
-                .forEach(entry -> refusals.put(entry.partition(), inUse(entry.partition(), inTransaction(entry))));
-        String isReadNow = "members of group '" + request.groupId() + "' read the topic: stop them first";
-        request.partitions().stream()
-                .filter(isRead)
-                .forEach(partition -> refusals.put(partition, inUse(partition, isReadNow)));
-        turn.append(offsets.removalOf(
-                request.groupId(),
-                partition ->
-                        !refusals.containsKey(partition) && request.partitions().contains(partition)));
-        return new GroupReply.Committed(request.partitions().stream()
-                .map(partition ->
-                        refusals.getOrDefault(partition, new GroupReply.CommitResult(partition, ErrorCode.NONE, "")))
-                .toList());
-    }
-
-    private static GroupReply.CommitResult inUse(PartitionId partition, String message) {
-        return new GroupReply.CommitResult(
-                partition, ErrorCode.GROUP_NOT_EMPTY, message, Optional.of(RefusalReason.TOPIC_SUBSCRIBED));
+        return views.exists(groupId)
+                ? new GroupReply.Described(views.overview(groupId))
+                : expiry.unknown(groupId, turn);
     }
 
     /** The coordinator of a transaction has answered {@link GroupEffect.Resolve}: the transaction has ended. */
@@ -428,22 +346,12 @@ public final class GroupShard {
 
     /** All groups here that have members or offsets, by id. */
     public Collection<GroupOverview> list() {
-        Set<String> groupIds = new TreeSet<>(groups.keySet());
-        groupIds.addAll(offsets.groups());
-        groupIds.addAll(pending.groups());
-        return groupIds.stream().map(this::overview).toList();
+        return views.list();
     }
 
     /** The consumer groups among them, with their positions. */
     public Collection<GroupStanding> standings() {
-        return list().stream()
-                .filter(group -> group.kind() != GroupKind.SHARE)
-                .map(group -> new GroupStanding(
-                        group.groupId(),
-                        group.members().size(),
-                        CommittedOffset.positions(shownOffsets(group.groupId())),
-                        outputs.of(group.groupId())))
-                .toList();
+        return views.standings(topics);
     }
 
     /**

@@ -1,0 +1,71 @@
+package io.lograft.broker.group;
+
+import io.lograft.model.PartitionId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Shows the groups of a shard and their offsets, and changes nothing. Owned by: the shard's loop. */
+final class GroupViews {
+    private final Map<String, Group> groups;
+    private final CommittedOffsets offsets;
+    private final PendingOffsets pending;
+    private final OutputTopics outputs;
+
+    GroupViews(Map<String, Group> groups, CommittedOffsets offsets, PendingOffsets pending, OutputTopics outputs) {
+        this.groups = groups;
+        this.offsets = offsets;
+        this.pending = pending;
+        this.outputs = outputs;
+    }
+
+    boolean exists(String groupId) {
+        return groups.containsKey(groupId) || offsets.hasAny(groupId) || pending.hasAny(groupId);
+    }
+
+    GroupOverview overview(String groupId) {
+        Group group = groups.get(groupId);
+        GroupOverview overview = group != null
+                ? group.describe()
+                : new GroupOverview(groupId, GroupKind.CONSUMER, "Empty", "consumer", 0, "", List.of());
+        return pending.hasAny(groupId) ? overview.with(pending.describe(groupId)) : overview;
+    }
+
+    /** Without the offsets that are kept only for the restore of a deleted topic. */
+    SortedMap<PartitionId, CommittedOffset> shownOffsets(String groupId, TopicCatalog topics) {
+        SortedMap<PartitionId, CommittedOffset> shown = offsets.of(groupId);
+        shown.keySet().removeIf(partition -> topics.restorableEnd(partition).isPresent());
+        return shown;
+    }
+
+    GroupReply stableOffsets(GroupRequest.FetchStableOffsets fetch, TopicCatalog topics) {
+        return new GroupReply.Offsets(
+                shownOffsets(fetch.groupId(), topics),
+                pending.partitions(fetch.groupId()).stream()
+                        .filter(partition -> HeldRequests.concerns(fetch, partition))
+                        .filter(partition -> topics.restorableEnd(partition).isEmpty())
+                        .collect(Collectors.toSet()));
+    }
+
+    Collection<GroupOverview> list() {
+        Set<String> groupIds = new TreeSet<>(groups.keySet());
+        groupIds.addAll(offsets.groups());
+        groupIds.addAll(pending.groups());
+        return groupIds.stream().map(this::overview).toList();
+    }
+
+    Collection<GroupStanding> standings(TopicCatalog topics) {
+        return list().stream()
+                .filter(group -> group.kind() != GroupKind.SHARE)
+                .map(group -> new GroupStanding(
+                        group.groupId(),
+                        group.members().size(),
+                        CommittedOffset.positions(shownOffsets(group.groupId(), topics)),
+                        outputs.of(group.groupId())))
+                .toList();
+    }
+}
