@@ -1,6 +1,12 @@
 package io.lograft.broker.remote;
 
 import io.lograft.broker.log.retention.LocalLog;
+import io.lograft.broker.remote.RemotePhase.Changing;
+import io.lograft.broker.remote.RemotePhase.Committing;
+import io.lograft.broker.remote.RemotePhase.Drafting;
+import io.lograft.broker.remote.RemotePhase.Idle;
+import io.lograft.broker.remote.RemotePhase.ManifestLost;
+import io.lograft.broker.remote.RemotePhase.Storing;
 import io.lograft.broker.remote.format.Manifest;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
@@ -18,10 +24,7 @@ import java.util.stream.Collectors;
  * One partition's remote storage, for one leader epoch: decides on uploads, expiry and commits. It has one effect under
  * way at a time, and decides only when it is shown the partition. Owned by: the loop of its shell.
  *
- * <pre>
- * idle ──▶ upload objects ──▶ store a manifest ──▶ commit ──the metadata show the pointer──▶ idle
- *   └──────a new start or other settings──▲
- * </pre>
+ * <p>{@link RemotePhase} has the steps of a change.
  *
  * <p>A failed upload is given up, and left to the {@link Sweeper}. A manifest and its commit are repeated until the
  * metadata show the pointer, because a commit without an answer may still take place.
@@ -30,12 +33,15 @@ public final class RemoteLog {
     private static final long PAUSE_MS_MAX = 15_000;
     private static final long SEARCH_PAUSE_MS_MAX = 3_600_000;
 
-    /**
-     * A new pointer on its way to the quorum.
-     *
-     * @param manifest empty if the partition gives up its objects
-     */
-    private record Change(RemoteLogRecord pointer, Optional<RemoteEffect.StoreManifest> manifest) {}
+    /** The answer that the shell owes. */
+    private sealed interface Owed {
+        record Nothing() implements Owed {}
+
+        record AnswerTo(RemoteEffect effect) implements Owed {}
+
+        /** The pointer has changed under the effect, so its answer is ignored. */
+        record OutdatedAnswer() implements Owed {}
+    }
 
     private final RemoteKeys keys;
     private final RemoteLimits limits;
@@ -48,31 +54,13 @@ public final class RemoteLog {
 
     private RemoteLogRecord pointer;
 
-    /** The one that the pointer names; null if it names none, or until it is loaded. */
-    private Manifest manifest;
+    /** The one that the pointer names; empty if it names none, or until it is loaded. */
+    private Optional<Manifest> manifest = Optional.empty();
 
-    /** Null unless objects are being uploaded, a page is being unfolded, or a lost manifest is being replaced. */
-    private ManifestDraft draft;
-
-    /** The draft is complete once it ends here or later; 0 for one that uploads nothing. */
-    private long draftEndOffset;
-
-    /** Null unless a change is under way. */
-    private Change change;
-
-    private boolean isChangeStored;
-
+    private RemotePhase phase = new Idle();
+    private Owed owed = new Owed.Nothing();
     /** The last step has failed, and expiry has not been considered since. */
     private boolean hasFailed;
-
-    /** The manifest or one of its pages is missing or damaged, and is to be replaced. */
-    private boolean isManifestLost;
-
-    /** The effect that is not answered yet, or null. */
-    private RemoteEffect running;
-
-    /** The pointer has changed under the running effect, whose answer is out of date. */
-    private boolean isRunningVoid;
 
     /** The records below have waited for a whole interval, and are uploaded even if they take several objects. */
     private long overdueOffset;
@@ -94,18 +82,17 @@ public final class RemoteLog {
             RemotePolicy policy = new RemotePolicy(look, limits);
             follow(look.pointer(), nowMs);
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
-            if (running == null) {
-                Optional<RemoteEffect> next = cleanUp(nowMs).or(() -> advance(policy, nowMs));
-                running = next.orElse(null);
-                next.ifPresent(effects::add);
+            if (owed instanceof Owed.Nothing) {
+                cleanUp(nowMs).or(() -> advance(policy, nowMs)).ifPresent(effect -> {
+                    owed = new Owed.AnswerTo(effect);
+                    effects.add(effect);
+                });
             }
         } else {
-            RemoteEffect effect = running;
-            running = null;
-            if (!isRunningVoid) {
+            if (owed instanceof Owed.AnswerTo(RemoteEffect effect)) {
                 answered(effect, event, nowMs);
             }
-            isRunningVoid = false;
+            owed = new Owed.Nothing();
         }
     }
 
@@ -120,36 +107,36 @@ public final class RemoteLog {
         if (committed.equals(pointer)) {
             return;
         }
-        if (change != null && committed.equals(change.pointer())) {
-            Manifest next =
-                    change.manifest().map(RemoteEffect.StoreManifest::manifest).orElse(null);
-            discardDropped(next, nowMs);
-            manifest = next;
+        if (phase instanceof Changing change && committed.equals(change.pointer())) {
+            discardDropped(change.manifest(), nowMs);
+            manifest = change.manifest().map(RemoteEffect.StoreManifest::manifest);
         } else {
             // A restore has set the pointer, or the quorum has when uploads were turned off.
-            manifest = null;
-            sweeper.forget(nowMs);
+            forgetManifest(nowMs);
         }
         pointer = committed;
-        change = null;
-        draft = null;
-        isManifestLost = false;
-        isRunningVoid = running != null;
+        phase = new Idle();
+        if (owed instanceof Owed.AnswerTo) {
+            owed = new Owed.OutdatedAnswer();
+        }
         pause.succeeded();
     }
 
-    private void discardDropped(Manifest next, long nowMs) {
+    private void forgetManifest(long nowMs) {
+        manifest = Optional.empty();
+        sweeper.forget(nowMs);
+    }
+
+    private void discardDropped(Optional<RemoteEffect.StoreManifest> next, long nowMs) {
         if (pointer.hasManifest()) {
             sweeper.discard(pointer.manifestKey(), nowMs);
         }
-        if (next == null) {
+        if (next.isEmpty()) {
             sweeper.sweepSoon(nowMs);
             return;
         }
-        Set<String> kept = keysOf(next.entries());
-        change.manifest()
-                .flatMap(RemoteEffect.StoreManifest::page)
-                .ifPresent(page -> kept.addAll(keysOf(page.objects())));
+        Set<String> kept = keysOf(next.get().manifest().entries());
+        next.get().page().ifPresent(page -> kept.addAll(keysOf(page.objects())));
         for (RemoteObject entry : entries()) {
             if (!kept.contains(entry.key())) {
                 sweeper.discard(entry.key(), nowMs);
@@ -161,7 +148,7 @@ public final class RemoteLog {
     }
 
     private List<RemoteObject> entries() {
-        return manifest == null ? List.of() : manifest.entries();
+        return manifest.map(Manifest::entries).orElse(List.of());
     }
 
     private static Set<String> keysOf(List<RemoteObject> entries) {
@@ -171,24 +158,25 @@ public final class RemoteLog {
     // ---- decisions
 
     private Optional<RemoteEffect> cleanUp(long nowMs) {
-        boolean isSettled = change == null && draft == null && !needsManifest() && !isManifestLost;
+        boolean isSettled = phase instanceof Idle && !needsManifest();
         return isSettled && sweeper.isSweepDue(nowMs)
                 ? Optional.of(new RemoteEffect.ListKeys(keys.prefix(), entries()))
                 : sweeper.deletion(nowMs);
     }
 
     private boolean needsManifest() {
-        return pointer.hasManifest() && manifest == null;
+        return pointer.hasManifest() && manifest.isEmpty();
     }
 
     private Optional<RemoteEffect> advance(RemotePolicy policy, long nowMs) {
         if (!pause.isOver(nowMs)) {
             return Optional.empty();
         }
-        if (change != null && isChangeStored) {
-            return Optional.of(new RemoteEffect.Commit(change.pointer()));
+        if (phase instanceof Committing committing) {
+            return Optional.of(new RemoteEffect.Commit(committing.pointer()));
         }
-        if (policy.givesUp() || (isManifestLost && pointer.extent().isBackup())) {
+        if (policy.givesUp()
+                || (phase instanceof ManifestLost && pointer.extent().isBackup())) {
             return Optional.of(dropAllObjects(RemoteExtent.NONE));
         }
         if (!pointer.hasManifest() && !policy.copies()) {
@@ -201,38 +189,38 @@ public final class RemoteLog {
         if (start.isPresent()) {
             return Optional.of(dropAllObjects(RemoteExtent.emptyAt(start.getAsLong())));
         }
-        if (change != null) {
-            return change.manifest().map(RemoteEffect.class::cast);
-        }
-        if (draft != null) {
-            return continueDraft(policy, nowMs);
-        }
-        if (isManifestLost) {
-            isManifestLost = false;
-            manifest = null;
-            sweeper.forget(nowMs);
-            return Optional.of(new RemoteEffect.FindObjects(keys.prefix(), pointer.extent()));
-        }
-        return needsManifest()
-                ? Optional.of(new RemoteEffect.LoadManifest(pointer.manifestKey()))
-                : begin(policy, nowMs);
+        return switch (phase) {
+            case Idle idle ->
+                needsManifest()
+                        ? Optional.of(new RemoteEffect.LoadManifest(pointer.manifestKey()))
+                        : begin(policy, nowMs);
+            case ManifestLost lost -> Optional.of(searchObjects(nowMs));
+            case Drafting drafting -> continueDraft(drafting, policy, nowMs);
+            case Changing change -> change.manifest().map(RemoteEffect.class::cast);
+        };
+    }
+
+    private RemoteEffect searchObjects(long nowMs) {
+        phase = new Idle();
+        forgetManifest(nowMs);
+        return new RemoteEffect.FindObjects(keys.prefix(), pointer.extent());
     }
 
     /** This needs no store, so it also frees a partition from one that is down or lost. */
     private RemoteEffect dropAllObjects(RemoteExtent left) {
-        draft = null;
-        change = new Change(new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", left), Optional.empty());
-        isChangeStored = true;
-        return new RemoteEffect.Commit(change.pointer());
+        RemoteLogRecord next = new RemoteLogRecord(pointer.id(), pointer.generation() + 1, "", left);
+        phase = new Committing(next, Optional.empty());
+        return new RemoteEffect.Commit(next);
     }
 
     private Optional<RemoteEffect> begin(RemotePolicy policy, long nowMs) {
         LocalLog log = policy.look().log();
-        ManifestDraft present = pointer.extent().hasRecords() ? new ManifestDraft(manifest) : emptyDraft(policy);
+        ManifestDraft present =
+                pointer.extent().hasRecords() ? new ManifestDraft(manifest.orElseThrow()) : emptyDraft(policy);
         // A start that was committed without the store has to reach the bucket too, for a restore.
-        boolean isBucketOutdated = manifest == null
-                ? pointer.extent().startOffset() > 0
-                : !manifest.topic().equals(policy.look().topic());
+        boolean isBucketOutdated = manifest.map(
+                        stored -> !stored.topic().equals(policy.look().topic()))
+                .orElse(pointer.extent().startOffset() > 0);
         if (isBucketOutdated || policy.startOffset(present) > present.startOffset()) {
             return Optional.of(propose(present, policy, nowMs));
         }
@@ -240,17 +228,14 @@ public final class RemoteLog {
             return Optional.of(new RemoteEffect.LoadPage(entries().getFirst()));
         }
         if (policy.isRewriteDue(present, isUploadDue(policy), keys.prefix())) {
-            draft = emptyDraft(policy);
-            draftEndOffset = log.stableOffset();
-        } else if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
-            draft = present;
-            draft.continueFrom(log);
-            draftEndOffset = present.endOffset() + 1;
-            overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
-        } else {
-            return Optional.empty();
+            return Optional.of(upload(new Drafting(emptyDraft(policy), log.stableOffset()), log));
         }
-        return Optional.of(upload(log));
+        if (isUploadDue(policy) && log.stableOffset() > present.endOffset()) {
+            present.continueFrom(log);
+            overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
+            return Optional.of(upload(new Drafting(present, present.endOffset() + 1), log));
+        }
+        return Optional.empty();
     }
 
     private ManifestDraft emptyDraft(RemotePolicy policy) {
@@ -266,7 +251,9 @@ public final class RemoteLog {
         return policy.isUploadDue() || (policy.copies() && from < overdueOffset);
     }
 
-    private RemoteEffect upload(LocalLog log) {
+    private RemoteEffect upload(Drafting drafting, LocalLog log) {
+        phase = drafting;
+        ManifestDraft draft = drafting.draft();
         return new RemoteEffect.Upload(
                 newKey(RemoteKeys.OBJECT, draft.endOffset()),
                 draft.endOffset(),
@@ -274,9 +261,10 @@ public final class RemoteLog {
                 draft.entries().reversed().stream().findFirst());
     }
 
-    private Optional<RemoteEffect> continueDraft(RemotePolicy policy, long nowMs) {
+    private Optional<RemoteEffect> continueDraft(Drafting drafting, RemotePolicy policy, long nowMs) {
+        ManifestDraft draft = drafting.draft();
         LocalLog log = policy.look().log();
-        boolean hasUploaded = draftEndOffset > 0;
+        boolean hasUploaded = drafting.endOffset() > 0;
         boolean isSpoilt = hasUploaded
                 && (draft.isBackup() != policy.wantsBackup()
                         || draft.mayMissTombstone(draft.entries().getLast().baseOffset(), log));
@@ -285,7 +273,8 @@ public final class RemoteLog {
             pause.failed(nowMs);
             return Optional.empty();
         }
-        return Optional.of(draft.endOffset() < draftEndOffset ? upload(log) : propose(draft, policy, nowMs));
+        return Optional.of(
+                draft.endOffset() < drafting.endOffset() ? upload(drafting, log) : propose(draft, policy, nowMs));
     }
 
     private RemoteEffect propose(ManifestDraft next, RemotePolicy policy, long nowMs) {
@@ -300,19 +289,16 @@ public final class RemoteLog {
         Manifest finished = next.finish(pointer, policy.look().topic());
         String key = newKey(RemoteKeys.MANIFEST, finished.generation());
         RemoteEffect.StoreManifest store = new RemoteEffect.StoreManifest(key, finished, page);
-        draft = null;
-        change = new Change(finished.pointer(key), Optional.of(store));
-        isChangeStored = false;
+        phase = new Storing(finished.pointer(key), store);
         return store;
     }
 
     /** Gives up what has not been proposed to the quorum. */
     private void abandon(long nowMs) {
-        if (draft != null || change != null) {
+        if (phase instanceof Drafting || phase instanceof Storing) {
             sweeper.sweepSoon(nowMs);
+            phase = new Idle();
         }
-        draft = null;
-        change = null;
     }
 
     private String newKey(String kind, long number) {
@@ -323,19 +309,19 @@ public final class RemoteLog {
 
     private void answered(RemoteEffect effect, RemoteEvent answer, long nowMs) {
         switch (answer) {
-            case RemoteEvent.ManifestLoaded loaded -> manifest = loaded.manifest();
+            case RemoteEvent.ManifestLoaded loaded -> manifest = Optional.of(loaded.manifest());
             case RemoteEvent.PageLoaded loaded -> {
-                draft = new ManifestDraft(manifest);
+                ManifestDraft draft = new ManifestDraft(manifest.orElseThrow());
                 draft.unfold(loaded.objects());
-                draftEndOffset = 0;
+                phase = new Drafting(draft, 0);
             }
             case RemoteEvent.ObjectsFound found -> {
-                draft = new ManifestDraft(pointer.extent(), 0, found.entries());
-                draftEndOffset = 0;
+                phase = new Drafting(new ManifestDraft(pointer.extent(), 0, found.entries()), 0);
                 searchPause.succeeded();
                 sweeper.sweepSoon(nowMs);
             }
-            case RemoteEvent.Uploaded uploaded -> draft.append(uploaded.object(), uploaded.epochs());
+            case RemoteEvent.Uploaded uploaded ->
+                ((Drafting) phase).draft().append(uploaded.object(), uploaded.epochs());
             case RemoteEvent.KeysListed listed -> {
                 Set<String> named = keysOf(listed.objects());
                 named.addAll(keysOf(entries()));
@@ -343,8 +329,9 @@ public final class RemoteLog {
                 sweeper.swept(listed.keys(), named, nowMs);
             }
             case RemoteEvent.Succeeded done -> {
-                isChangeStored |= effect instanceof RemoteEffect.StoreManifest;
-                if (effect instanceof RemoteEffect.Delete deletion) {
+                if (phase instanceof Storing storing && effect instanceof RemoteEffect.StoreManifest) {
+                    phase = new Committing(storing.pointer(), storing.manifest());
+                } else if (effect instanceof RemoteEffect.Delete deletion) {
                     sweeper.deleted(deletion.keys());
                 }
             }
@@ -354,7 +341,9 @@ public final class RemoteLog {
                 if (effect instanceof RemoteEffect.FindObjects) {
                     searchPause.failed(nowMs);
                 }
-                isManifestLost = effect.readsManifest() && searchPause.isOver(nowMs);
+                if (effect.readsManifest() && searchPause.isOver(nowMs)) {
+                    phase = new ManifestLost();
+                }
             }
             case RemoteEvent.Looked look -> throw new IllegalArgumentException("a look is no answer");
         }
