@@ -57,6 +57,13 @@ public final class RemoteSettingTable {
                     longsFrom(1024).orNoLimit())
             .described("How fast this broker uploads records. By default there is no limit.");
 
+    public static final Setting<Long> REMOTE_DOWNLOAD_RATE = ROWS.broker(
+                    "remote.log.manager.fetch.max.bytes.per.second",
+                    longsFrom(1).orNoLimit())
+            .described(
+                    "How fast this broker downloads records from remote storage, for all its readers together. Reads of"
+                            + " local records do not wait. By default there is no limit.");
+
     public static final Setting<Duration> REMOTE_DELETE_DELAY = ROWS.broker(
                     "remote.storage.delete.delay.ms", millis(0, Long.MAX_VALUE))
             .byDefault(DAY_MS)

@@ -46,6 +46,9 @@ public interface BrokerMetrics {
 
         @Override
         public void register(Metric metric, String label, DoubleSupplier value) {}
+
+        @Override
+        public void register(Metric metric, String label, TimeHistogram times) {}
     };
 
     /** A batch of a client was appended. */
@@ -86,4 +89,7 @@ public interface BrokerMetrics {
 
     /** The same for one value of the metric's only label. */
     void register(Metric metric, String label, DoubleSupplier value);
+
+    /** The same for a histogram. */
+    void register(Metric metric, String label, TimeHistogram times);
 }

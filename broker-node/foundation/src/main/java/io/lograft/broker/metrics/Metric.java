@@ -390,10 +390,21 @@ public enum Metric {
             "lograft_remote_failures",
             "Requests to remote storage that failed.",
             "operation"),
+    REMOTE_REQUEST_TIME(
+            Section.REMOTE,
+            Type.HISTOGRAM,
+            "lograft_remote_request_seconds",
+            "The time of one request to remote storage, whether it succeeds or fails.",
+            "operation"),
     REMOTE_UPLOADED_BYTES(
             Section.REMOTE, Type.COUNTER, "lograft_remote_uploaded_bytes", "Bytes written to remote storage."),
     REMOTE_DOWNLOADED_BYTES(
             Section.REMOTE, Type.COUNTER, "lograft_remote_downloaded_bytes", "Bytes read from remote storage."),
+    REMOTE_DOWNLOAD_THROTTLE(
+            Section.REMOTE,
+            Type.COUNTER,
+            "lograft_remote_download_throttle_seconds",
+            "The time for which downloads were delayed by remote.log.manager.fetch.max.bytes.per.second."),
     REMOTE_STORED_BYTES(
             Section.REMOTE,
             Type.GAUGE,

@@ -19,6 +19,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
@@ -47,6 +48,8 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Timer commitTime = timer(Metric.COMMIT_TIME);
     private final TimeHistogram flushTimes = new TimeHistogram();
     private final TimeHistogram commitTimes = new TimeHistogram();
+    /** By the value of each metric's only label. */
+    private final Map<Metric, Map<String, TimeHistogram>> histograms = new ConcurrentSkipListMap<>();
 
     /** Begins to measure the process, too. */
     public MicrometerMetrics() {
@@ -91,7 +94,13 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
         MetricFamily flushes = new MetricFamily(Metric.FLUSH_HISTOGRAM);
         commits.add(commitTimes);
         flushes.add(flushTimes);
-        return registry.scrape() + commits.text() + flushes.text();
+        StringBuilder text = new StringBuilder(registry.scrape() + commits.text() + flushes.text());
+        histograms.forEach((metric, byLabel) -> {
+            MetricFamily family = new MetricFamily(metric);
+            byLabel.forEach((label, times) -> family.add(times, label));
+            text.append(family.text());
+        });
+        return text.toString();
     }
 
     @Override
@@ -169,6 +178,13 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     @Override
     public void register(Metric metric, String label, DoubleSupplier value) {
         register(metric, Tags.of(metric.labels().getFirst(), label), value);
+    }
+
+    @Override
+    public void register(Metric metric, String label, TimeHistogram times) {
+        histograms
+                .computeIfAbsent(metric, absent -> new ConcurrentSkipListMap<>())
+                .put(label, times);
     }
 
     private void register(Metric metric, Tags tags, DoubleSupplier value) {

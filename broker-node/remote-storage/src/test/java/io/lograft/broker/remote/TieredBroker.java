@@ -26,6 +26,7 @@ import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
+import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
@@ -161,6 +162,10 @@ public final class TieredBroker implements Clock {
     }
 
     public TieredBroker(long uploadBytesPerSecond, int objectBytes, String... settings) {
+        this(uploadBytesPerSecond, BytePace.unlimited(), objectBytes, settings);
+    }
+
+    public TieredBroker(long uploadBytesPerSecond, BytePace downloads, int objectBytes, String... settings) {
         this.objectBytes = objectBytes;
         StoreCalls calls = new ThreadedStoreCalls(
                 store,
@@ -172,7 +177,7 @@ public final class TieredBroker implements Clock {
                 new RemoteLogs.Settings(
                         new RemoteLimits(objectBytes, 3, 5_000, 60_000), uploadBytesPerSecond, 20_000, 86_400_000),
                 id -> Interceptor.none());
-        reads = new RemoteReads(calls, 4 << 20, loop);
+        reads = new RemoteReads(calls, 4 << 20, downloads, loop);
         Leaderships leaderships =
                 id -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
@@ -546,7 +551,7 @@ public final class TieredBroker implements Clock {
         return store.calls.stream().filter(call -> call.startsWith("get ")).count();
     }
 
-    private Downloads downloads() {
+    Downloads downloads() {
         return new Downloads(new ThreadedStoreCalls(store, Runnable::run, new ThreadedStoreCalls.Counts()));
     }
 

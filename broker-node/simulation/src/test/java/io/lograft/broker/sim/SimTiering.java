@@ -7,6 +7,7 @@ import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
+import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.MemoryStore;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.service.read.ReadSource;
@@ -87,7 +88,7 @@ final class SimTiering {
                 process.threads().workers("upload-read", Uploads.RUNNING_MAX),
                 world::nextLong);
         new RemoteLogs(context, settings, partition -> new TieringMistakes(cluster, process, partition)).start();
-        return new RemoteReads(calls, CACHE_BYTES, loop);
+        return new RemoteReads(calls, CACHE_BYTES, BytePace.unlimited(), loop);
     }
 
     // ---- faults

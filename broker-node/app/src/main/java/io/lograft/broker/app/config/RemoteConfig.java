@@ -22,6 +22,7 @@ public record RemoteConfig(
         S3Access s3,
         Optional<Long> cacheBytes,
         long uploadBytesPerSecond,
+        long downloadBytesPerSecond,
         Duration deleteDelay,
         Duration backupInterval,
         TierConfig tier,
@@ -43,6 +44,7 @@ public record RemoteConfig(
                 s3,
                 values.optional(RemoteSettingTable.REMOTE_CACHE_BYTES),
                 values.optional(RemoteSettingTable.REMOTE_UPLOAD_RATE).orElse(Long.MAX_VALUE),
+                values.optional(RemoteSettingTable.REMOTE_DOWNLOAD_RATE).orElse(Long.MAX_VALUE),
                 values.value(RemoteSettingTable.REMOTE_DELETE_DELAY),
                 values.value(RemoteSettingTable.REMOTE_BACKUP_INTERVAL),
                 TierConfig.ofBroker(

@@ -14,6 +14,7 @@ import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
+import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.MountCheck;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
@@ -37,6 +38,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final WatchedStore store;
     private final RemoteLogs logs;
     private final RemoteReads reads;
+    private final BytePace downloadPace;
     private final EventLoop loop;
     private final ThreadedStoreCalls.Counts counts = new ThreadedStoreCalls.Counts();
 
@@ -65,12 +67,14 @@ public final class RemoteStorage implements AutoCloseable {
                 config.remote().deleteDelay().toMillis(),
                 config.storage().log().producerExpiry().toMillis());
         logs = new RemoteLogs(context, settings, partition -> Interceptor.none());
+        downloadPace = new BytePace(config.remote().downloadBytesPerSecond());
         // Readers have threads of their own, so that neither they nor uploads can starve the other.
         reads = new RemoteReads(
                 new ThreadedStoreCalls(store, threads.workers("download", DOWNLOAD_THREADS), counts),
                 config.remote()
                         .cacheBytes()
                         .orElse(Math.max(CACHE_BYTES_MIN, MemoryUse.REMOTE_CACHE.bytesOfThisProcess())),
+                downloadPace,
                 loop);
         register(metrics);
         logs.start();
@@ -91,10 +95,12 @@ public final class RemoteStorage implements AutoCloseable {
         metrics.register(Metric.REMOTE_CACHE_BYTES, reads::cachedBytes);
         metrics.register(Metric.REMOTE_UPLOADED_BYTES, counts::uploadedBytes);
         metrics.register(Metric.REMOTE_DOWNLOADED_BYTES, counts::downloadedBytes);
+        metrics.register(Metric.REMOTE_DOWNLOAD_THROTTLE, () -> downloadPace.totalDelayMs() / MS_PER_SECOND);
         for (ThreadedStoreCalls.Operation operation : ThreadedStoreCalls.Operation.values()) {
             String label = operation.name().toLowerCase(Locale.ROOT);
             metrics.register(Metric.REMOTE_REQUESTS, label, () -> counts.requests(operation));
             metrics.register(Metric.REMOTE_FAILURES, label, () -> counts.failures(operation));
+            metrics.register(Metric.REMOTE_REQUEST_TIME, label, counts.times(operation));
         }
     }
 

@@ -7,6 +7,7 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -33,6 +34,7 @@ public final class RemoteReads implements ReadSource {
     private static final long WARN_AGAIN_MS = 10_000;
 
     private final Downloads downloads;
+    private final BytePace pace;
     private final EventLoop loop;
     private final ObjectCatalog catalog;
     private final ChunkCache chunks;
@@ -46,9 +48,10 @@ public final class RemoteReads implements ReadSource {
     /** Owned by the loop. */
     private long warnAtMs = Long.MIN_VALUE;
 
-    /** The loop runs a timer, and logs failures. */
-    public RemoteReads(StoreCalls store, long cacheBytes, EventLoop loop) {
+    /** The pace limits the downloads of records. The loop runs timers, and logs failures. */
+    public RemoteReads(StoreCalls store, long cacheBytes, BytePace pace, EventLoop loop) {
         this.downloads = new Downloads(store);
+        this.pace = pace;
         this.loop = loop;
         this.catalog = new ObjectCatalog(downloads, cacheBytes / 8);
         this.outlines = new ChunkOutlines(cacheBytes / 16);
@@ -64,6 +67,7 @@ public final class RemoteReads implements ReadSource {
 
     private RemoteReads(RemoteReads sequential) {
         this.downloads = sequential.downloads;
+        this.pace = sequential.pace;
         this.loop = sequential.loop;
         this.catalog = sequential.catalog;
         this.outlines = sequential.outlines;
@@ -214,6 +218,17 @@ public final class RemoteReads implements ReadSource {
         return new ChunkCache.Spot(partition.id(), partition.view().leaderEpoch(), offset);
     }
 
+    /** Completes when the quota lets a download begin. It keeps its room in the cache meanwhile, which bounds the wait. */
+    private CompletableFuture<Void> turnOf(int sizeBytes) {
+        long delayMs = pace.book(sizeBytes, loop.clock().nowMs());
+        if (delayMs == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        loop.schedule(delayMs, () -> turn.complete(null));
+        return turn;
+    }
+
     private final class PartitionOrigin implements ChunkCache.Origin {
         private final PartitionRuntime partition;
 
@@ -238,7 +253,8 @@ public final class RemoteReads implements ReadSource {
         }
 
         CompletableFuture<ByteBuffer> downloadOnly(ChunkCache.Location location) {
-            return logged(downloads.chunk(location.object(), location.chunk()));
+            return logged(turnOf(location.chunk().sizeBytes())
+                    .thenCompose(now -> downloads.chunk(location.object(), location.chunk())));
         }
 
         /** Kafka's protocol has no room for the message, so the broker's log is where an operator finds it. */

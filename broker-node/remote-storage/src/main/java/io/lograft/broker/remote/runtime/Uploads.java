@@ -4,6 +4,7 @@ import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.remote.RemoteEffect;
 import io.lograft.broker.remote.RemoteEvent;
 import io.lograft.broker.remote.format.ObjectDraft;
+import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import java.io.IOException;
@@ -29,18 +30,17 @@ public final class Uploads {
 
     private final RemoteContext context;
     private final RemoteLogs.Settings settings;
+    private final BytePace pace;
 
     /** Each partition has at most one request. */
     private final Queue<Request> waiting = new ArrayDeque<>();
 
     private int runningCount;
 
-    /** When the rate allows the next object. */
-    private double nextPutMs = Long.MIN_VALUE;
-
     Uploads(RemoteContext context, RemoteLogs.Settings settings) {
         this.context = context;
         this.settings = settings;
+        this.pace = new BytePace(settings.uploadBytesPerSecond());
     }
 
     CompletableFuture<RemoteEvent> add(UploadingLeader partition, RemoteEffect.Upload upload) {
@@ -114,11 +114,10 @@ public final class Uploads {
     }
 
     private CompletableFuture<ObjectDraft.Finished> paced(ObjectDraft.Finished finished) {
-        long nowMs = context.loop().clock().nowMs();
-        double putMs = Math.max((double) nowMs, nextPutMs);
-        nextPutMs = putMs + 1_000.0 * finished.object().storedBytes() / (double) settings.uploadBytesPerSecond();
+        long delayMs = pace.book(
+                finished.object().storedBytes(), context.loop().clock().nowMs());
         CompletableFuture<ObjectDraft.Finished> turn = new CompletableFuture<>();
-        context.loop().schedule((long) putMs - nowMs, () -> turn.complete(finished));
+        context.loop().schedule(delayMs, () -> turn.complete(finished));
         return turn;
     }
 

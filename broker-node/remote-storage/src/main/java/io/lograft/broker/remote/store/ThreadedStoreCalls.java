@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.store;
 
+import io.lograft.broker.metrics.TimeHistogram;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** Runs the calls of a store on threads that may block. The callers limit how many calls wait for a thread. */
 public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts counts) implements StoreCalls {
@@ -21,17 +23,18 @@ public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts cou
 
     /** What was asked of a store, for metrics. */
     public static final class Counts {
-        private final Map<Operation, LongAdder> requests = counters();
-        private final Map<Operation, LongAdder> failures = counters();
+        private final Map<Operation, LongAdder> requests = forEachOperation(LongAdder::new);
+        private final Map<Operation, LongAdder> failures = forEachOperation(LongAdder::new);
+        private final Map<Operation, TimeHistogram> times = forEachOperation(TimeHistogram::new);
         private final LongAdder uploadedBytes = new LongAdder();
         private final LongAdder downloadedBytes = new LongAdder();
 
-        private static Map<Operation, LongAdder> counters() {
-            Map<Operation, LongAdder> counters = new EnumMap<>(Operation.class);
+        private static <T> Map<Operation, T> forEachOperation(Supplier<T> meter) {
+            Map<Operation, T> meters = new EnumMap<>(Operation.class);
             for (Operation operation : Operation.values()) {
-                counters.put(operation, new LongAdder());
+                meters.put(operation, meter.get());
             }
-            return counters;
+            return meters;
         }
 
         public long requests(Operation operation) {
@@ -40,6 +43,11 @@ public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts cou
 
         public long failures(Operation operation) {
             return failures.get(operation).sum();
+        }
+
+        /** Without the wait for a thread. */
+        public TimeHistogram times(Operation operation) {
+            return times.get(operation);
         }
 
         public long uploadedBytes() {
@@ -99,7 +107,7 @@ public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts cou
             threads.execute(() -> {
                 counts.requests.get(operation).increment();
                 try {
-                    answer.complete(request.send());
+                    answer.complete(timed(operation, request));
                 } catch (StoreException failed) {
                     counts.failures.get(operation).increment();
                     answer.completeExceptionally(failed);
@@ -110,5 +118,14 @@ public record ThreadedStoreCalls(ObjectStore store, Executor threads, Counts cou
                     new StoreException(StoreException.Kind.UNAVAILABLE, "the broker is stopping", stopping));
         }
         return answer;
+    }
+
+    private <T> T timed(Operation operation, Request<T> request) throws StoreException {
+        long beginNs = System.nanoTime();
+        try {
+            return request.send();
+        } finally {
+            counts.times(operation).record(System.nanoTime() - beginNs);
+        }
     }
 }

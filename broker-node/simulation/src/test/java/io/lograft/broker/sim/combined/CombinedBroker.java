@@ -33,6 +33,7 @@ import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
+import io.lograft.broker.remote.store.BytePace;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -133,7 +134,7 @@ final class CombinedBroker {
                 process.threads().workers("upload-read", Uploads.RUNNING_MAX),
                 run.world()::nextLong);
         new RemoteLogs(context, run.remoteSettings(), partition -> Interceptor.none()).start();
-        return new RemoteReads(store, CACHE_BYTES, remoteLoop);
+        return new RemoteReads(store, CACHE_BYTES, BytePace.unlimited(), remoteLoop);
     }
 
     private GroupCoordinators groupCoordinators() {

@@ -1,0 +1,33 @@
+package io.lograft.broker.remote.store;
+
+/**
+ * Spaces the transfers of one direction, so that they keep to a rate. A transfer begins when those before it have had
+ * their time, and an idle time earns no credit. Safe for use by several threads.
+ */
+public final class BytePace {
+    private final double bytesPerSecond;
+    private double nextMs = -Double.MAX_VALUE;
+    private long totalDelayMs;
+
+    public BytePace(long bytesPerSecond) {
+        this.bytesPerSecond = (double) bytesPerSecond;
+    }
+
+    public static BytePace unlimited() {
+        return new BytePace(Long.MAX_VALUE);
+    }
+
+    /** Counts a transfer, and returns in how many milliseconds it may begin. */
+    public synchronized long book(long bytes, long nowMs) {
+        double beginMs = Math.max((double) nowMs, nextMs);
+        nextMs = beginMs + 1_000.0 * (double) bytes / bytesPerSecond;
+        long delayMs = (long) (beginMs - (double) nowMs);
+        totalDelayMs += delayMs;
+        return delayMs;
+    }
+
+    /** The sum of all delays so far. */
+    public synchronized long totalDelayMs() {
+        return totalDelayMs;
+    }
+}
