@@ -1,9 +1,13 @@
 package io.lograft.it;
 
 import static io.lograft.it.Operator.WAIT;
+import static io.lograft.it.TieredHistory.FOLLOWER;
+import static io.lograft.it.TieredHistory.LEADER;
+import static io.lograft.it.TieredHistory.TIERED;
+import static io.lograft.it.TieredHistory.take;
+import static io.lograft.it.TieredHistory.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -11,14 +15,14 @@ import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
+import io.lograft.client.ProducerOptions;
 import io.lograft.client.ProducerRecord;
-import io.lograft.client.TopicDescription;
-import io.lograft.client.TransactionalProducer;
 import io.lograft.client.queue.QueueConsumer;
 import io.lograft.it.hosts.Commands;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.record.Compression;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -32,11 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -46,74 +46,74 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every kind of reader gets records that only the bucket has, from a leader that never had them on its disk. */
+/**
+ * Every kind of reader gets records that only the bucket has, from a leader that never had them on its disk. The stories share
+ * three brokers and the topic {@code events}, which none of them changes. So each can run alone.
+ */
 @Tag("storage")
 @Tag("quick")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TieredReadsTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 0);
+    private static final TopicPartition STALLED = new TopicPartition("stalled", 0);
     private static final TopicPartition LIVE = new TopicPartition("live", 0);
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final Map<String, String> TIERED =
-            Map.of("remote.storage.enable", "true", "local.retention.bytes", "1", "remote.upload.interval.ms", "1000");
-    private static final int LEADER = 3;
-    private static final int FOLLOWER = 2;
+    private static final int DOWNLOAD_BYTES_PER_SECOND = 100_000;
+
+    private final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
+    private final Operator operator = new Operator(brokers);
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
+    final AfterEachCallback brokersOutput = brokers::showOutputIfFailed;
 
     @RegisterExtension
     final ClusterProcesses mirrorBroker = new ClusterProcesses(1);
 
-    private final Operator operator = new Operator(brokers);
-
-    /** The timestamp of a record is this plus its number. It is in the future, so that a search passes the markers. */
-    private final long beginMs = System.currentTimeMillis() + 1_800_000;
-
-    /** The values of the committed records, by offset. */
-    private final NavigableMap<Long, String> committed = new TreeMap<>();
-
-    @TempDir
-    Path directory;
-
+    private Path directory;
     private Lograft cluster;
     private Admin kafka;
-    private int recordCount;
+    private TieredHistory events;
 
     /** The offset of the committed record number 70, which is in the second object or a later one. */
     private long middle;
 
-    @Test
-    void everyReaderGetsOldRecordsAndAStalledStoreDelaysOnlyThem() throws Exception {
+    private long middleMs;
+
+    @BeforeAll
+    void writeEvents(@TempDir Path root) throws Exception {
+        directory = root;
         brokers.ids().forEach(id -> brokers.configure(id, "broker.rack=rack-" + id));
         brokers.start(directory, settings("bucket"));
-        mirrorBroker.startSome(List.of(), directory.resolve("mirror"), settings("mirror-bucket"));
-        mirrorBroker.launch(mirrorBroker.ids());
-        try (Lograft sdk = Lograft.connect(brokers.bootstrap());
-                Admin admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()))) {
-            cluster = sdk;
-            kafka = admin;
-            writeHistory();
-            aMovedReplicaCopiesOnlyTheLocalPart();
-            aStalledAndThenMissingObjectStopsOnlyItsReaders();
-            assertAll(
-                    this::aMirrorCopiesAndVerifies,
-                    this::theSdkReadsByOffsetAndTime,
-                    this::kafkasClientReadsByOffsetAndTime,
-                    this::theConsoleAndTheSimpleApiRead,
-                    this::aGroupIsResetAndShowsItsLag,
-                    this::aQueueRetriesBuriesAndRedrives,
-                    this::aShareConsumerReadsAfterAReset);
+        cluster = Lograft.connect(brokers.bootstrap());
+        kafka = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()));
+        events = new TieredHistory(cluster, "events").write(kafka).moveToNewLeader(operator, directory);
+        middle = events.offsetOf(70);
+        middleMs = events.timestampOf(70);
+    }
+
+    @AfterAll
+    void stop() {
+        try {
+            Optional.ofNullable(kafka).ifPresent(admin -> admin.close(Duration.ZERO));
+            Optional.ofNullable(cluster).ifPresent(Lograft::close);
+        } finally {
+            brokers.end();
         }
     }
 
     private String[] settings(String bucket) throws IOException {
         return new String[] {
             "remote.storage.url=file://" + Files.createDirectories(directory.resolve(bucket)),
+            "remote.log.manager.fetch.max.bytes.per.second=" + DOWNLOAD_BYTES_PER_SECOND,
             "log.segment.bytes=1024",
             "log.retention.check.interval.ms=200",
             "min.insync.replicas=1",
@@ -123,70 +123,131 @@ class TieredReadsTest {
         };
     }
 
-    /** Two rounds of a committed, an aborted and a committed transaction, and then enough to push them off the disks. */
-    private void writeHistory() throws Exception {
-        kafka.createTopics(List.of(
-                        new NewTopic("events", Map.of(0, List.of(1, FOLLOWER))).configs(TIERED),
-                        new NewTopic("live", Map.of(0, List.of(LEADER)))))
+    @Test
+    void aMovedReplicaCopiesOnlyTheLocalPart() {
+        assertThat(events.remote().localStart()).isGreaterThanOrEqualTo(events.localStartBeforeMove());
+        assertThat(events.partition().log().orElseThrow().logStart()).isZero();
+        assertThat(operator.runs("topic describe events"))
+                .containsPattern("LOCAL-START +REMOTE-END.*\n *0 +[1-9][0-9]+ +" + events.endOffset());
+    }
+
+    /** The reader's rack is the follower's, which sends it to the leader for old records. */
+    @Test
+    void theSdkReadsByOffsetAndTime() {
+        try (Consumer consumer = cluster.consumer(
+                ConsumerOptions.builder().rack("rack-" + FOLLOWER).build())) {
+            assertThat(consumer.offsetsForTimes(Map.of(EVENTS, middleMs))
+                            .get(EVENTS)
+                            .offset())
+                    .isEqualTo(middle);
+            consumer.assign(EVENTS);
+            consumer.seek(EVENTS, middle);
+            events.assertGets(middle, () -> poll(consumer));
+        }
+        assertThat(operator.runs("consume events --until-end --timestamp " + middleMs)
+                        .lines())
+                .containsExactlyElementsOf(events.committedFrom(middle));
+        assertThat(operator.runs("consume events --until-end --isolation uncommitted")
+                        .lines())
+                .hasSize(events.recordCount());
+    }
+
+    @Test
+    void kafkasClientReadsByOffsetAndTime() throws Exception {
+        long end = events.endOffset();
+        Eventually.holds(WAIT, "all is uploaded", () -> events.remote().end() == end);
+        assertThat(offset(OffsetSpec.earliest())).isZero();
+        assertThat(offset(OffsetSpec.forTimestamp(middleMs))).isEqualTo(middle);
+        assertThat(offset(OffsetSpec.earliestLocal())).isBetween(events.offsetOf(119), end);
+        assertThat(offset(OffsetSpec.latestTiered())).isEqualTo(end - 1);
+        assertThat(offset(OffsetSpec.earliestPendingUpload())).isEqualTo(end);
+        try (KafkaConsumer<String, String> consumer = kafkaConsumer("rack-" + FOLLOWER)) {
+            consumer.assign(List.of(ofKafka(EVENTS)));
+            // With the epoch of the first leader, the client checks its position before it reads.
+            consumer.seek(ofKafka(EVENTS), new OffsetAndMetadata(middle, Optional.of(0), ""));
+            events.assertGets(middle, () -> poll(consumer));
+        }
+    }
+
+    @Test
+    void theConsoleAndTheSimpleApiRead() {
+        Eventually.holds(WAIT, "the console finds a record by time", () -> {
+            String answer = console("topic=events&since=" + middleMs);
+            return answer.contains(value(70)) && !answer.contains(value(69)) && !answer.contains(value(80));
+        });
+        assertThat(fetchOne("events", events.offsetOf(19) + 1)).startsWith(value(40));
+    }
+
+    @Test
+    void aGroupIsResetAndShowsItsLag() {
+        operator.runs("group reset-offsets audit --topic events --execute --to-timestamp " + middleMs);
+        long end = events.endOffset();
+        operator.sees("group describe audit", "events +0 +" + middle + " +" + end + " +" + (end - middle) + " ");
+        assertThat(operator.runs("consume events --group audit --until-end").lines())
+                .containsExactlyElementsOf(events.committedFrom(middle));
+    }
+
+    @Test
+    void aQueueRetriesBuriesAndRedrives() {
+        operator.runs("queue create jobs --topic events --attempts 2 --backoff 100ms --dead-letter dead");
+        List<String> expected = new ArrayList<>(events.committedFrom(0));
+        expected.add(value(5));
+        try (QueueConsumer worker = cluster.queue("jobs").subscribe()) {
+            assertThat(take(expected.size(), () -> work(worker, value(5))))
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            operator.sees("consume dead --until-end --format %h", "jobs");
+            assertThat(operator.runs("queue redrive jobs")).isEqualTo("1 record was offered again\n");
+            assertThat(take(1, () -> work(worker, ""))).containsExactly(value(5));
+        }
+    }
+
+    @Test
+    void aShareConsumerReadsAfterAReset() {
+        operator.runs("queue create shared --topic events");
+        operator.runs("queue reset shared --execute --to-timestamp " + middleMs);
+        try (var consumer = new KafkaShareConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", brokers.kafkaBootstrap(), "group.id", "shared"),
+                new StringDeserializer(),
+                new StringDeserializer())) {
+            consumer.subscribe(List.of("events"));
+            events.assertGets(middle, () -> values(consumer.poll(POLL)));
+        }
+    }
+
+    /** The copy is tiered too, so that the comparison reads both buckets. */
+    @Test
+    void aMirrorCopiesAndVerifies() throws IOException {
+        mirrorBroker.start(directory.resolve("mirror"), settings("mirror-bucket"));
+        Operator target = new Operator(mirrorBroker);
+        target.runs("mirror create copy --topic events --from " + brokers.kafkaBootstrap());
+        target.sees("topic list", "events");
+        TIERED.forEach((key, value) -> target.runs("topic alter events --config " + key + "=" + value));
+        try (Lograft copy = Lograft.connect(mirrorBroker.bootstrap());
+                Consumer consumer = copy.consumer()) {
+            Eventually.holds(
+                    WAIT,
+                    "the copy is uploaded",
+                    () -> TieredHistory.remote(copy, "events").localStart() > 0);
+            consumer.assign(EVENTS);
+            consumer.seek(EVENTS, 0);
+            events.assertGets(0, () -> poll(consumer));
+        }
+        assertThat(target.runs("mirror verify copy"))
+                .containsPattern("events +0 +" + events.committedFrom(0).size() + " +0 ");
+    }
+
+    /** Opening a named pipe waits for its writer, as a call to a stalled store does. The topic is new, so no cache has it. */
+    @Test
+    void aStalledAndThenMissingObjectStopsOnlyItsReaders() throws Exception {
+        TieredHistory stalled =
+                new TieredHistory(cluster, "stalled").write(kafka).moveToNewLeader(operator, directory);
+        kafka.createTopics(List.of(new NewTopic("live", Map.of(0, List.of(LEADER)))))
                 .all()
                 .get();
-        Eventually.holds(WAIT, "the coordinator of transactions is ready", () -> {
-            cluster.transactionalProducer("writer").close();
-            return true;
-        });
-        try (TransactionalProducer producer = cluster.transactionalProducer("writer")) {
-            for (int transaction = 0; transaction < 6; transaction++) {
-                producer.begin();
-                var sent = Stream.generate(this::nextRecord)
-                        .limit(20)
-                        .map(producer::send)
-                        .toList();
-                long first = sent.getFirst().join().offset();
-                sent.getLast().join();
-                if (transaction % 3 == 1) {
-                    producer.abort();
-                } else {
-                    producer.commit();
-                    IntStream.range(0, 20).forEach(i -> committed.put(first + i, value(recordCount - 20 + i)));
-                }
-                if (transaction == 2) {
-                    Eventually.holds(WAIT, "the first round is uploaded", () -> remote().end() > first);
-                }
-            }
-        }
-        middle = offsetOf(70);
-        long oldEnd = committed.lastKey() + 2;
-        try (Producer producer = cluster.producer()) {
-            for (int i = 0; i < 20; i++) {
-                committed.put(producer.send(nextRecord()).join().offset(), value(recordCount - 1));
-            }
-        }
-        Eventually.holds(WAIT, () -> "the transactions have left the disks: " + partition(), () -> {
-            TopicDescription.Remote remote = remote();
-            return remote.localStart() >= oldEnd && remote.end() > committed.lastKey();
-        });
-    }
-
-    private void aMovedReplicaCopiesOnlyTheLocalPart() throws IOException {
-        long localStart = remote().localStart();
-        Path plan = Files.writeString(
-                directory.resolve("plan.json"),
-                "{\"version\":1,\"partitions\":[{\"topic\":\"events\",\"partition\":0,\"replicas\":[3,2]}]}");
-        operator.runs("partition reassign execute --wait --file", plan.toString());
-        operator.runs("topic elect-leader events");
-        Eventually.holds(WAIT, "the new replica leads", () -> partition().leader() == LEADER && remote() != null);
-
-        assertThat(remote().localStart()).isGreaterThanOrEqualTo(localStart);
-        assertThat(partition().log().orElseThrow().logStart()).isZero();
-        assertThat(operator.runs("topic describe events"))
-                .containsPattern("LOCAL-START +REMOTE-END.*\n *0 +[1-9][0-9]+ +" + (committed.lastKey() + 1));
-    }
-
-    /** Opening a named pipe waits for its writer, as a call to a stalled store does. */
-    private void aStalledAndThenMissingObjectStopsOnlyItsReaders() throws Exception {
+        String firstObject = ".*/" + cluster.admin().describeTopic("stalled").id() + "/0/0{20}-.*\\.log";
         Path object;
         try (Stream<Path> files = Files.walk(directory.resolve("bucket"))) {
-            object = files.filter(file -> file.getFileName().toString().matches("0{20}-.*\\.log"))
+            object = files.filter(file -> file.toString().matches(firstObject))
                     .findFirst()
                     .orElseThrow();
         }
@@ -195,47 +256,48 @@ class TieredReadsTest {
         try (Consumer old = cluster.consumer();
                 KafkaConsumer<String, String> oldOfKafka = kafkaConsumer("");
                 Producer producer = cluster.producer()) {
-            old.assign(EVENTS, LIVE);
-            old.seekToBeginning(EVENTS, LIVE);
-            oldOfKafka.assign(List.of(ofKafka(EVENTS), ofKafka(LIVE)));
+            old.assign(STALLED, LIVE);
+            old.seekToBeginning(STALLED, LIVE);
+            oldOfKafka.assign(List.of(ofKafka(STALLED), ofKafka(LIVE)));
             oldOfKafka.seekToBeginning(List.of());
             for (String value : List.of("first", "second")) {
                 producer.send(ProducerRecord.of("live", value)).join();
                 assertThat(take(1, () -> poll(old))).containsExactly(value);
                 assertThat(take(1, () -> poll(oldOfKafka))).containsExactly(value);
             }
-            long newest = producer.send(nextRecord()).join().offset();
-            committed.put(newest, value(recordCount - 1));
-            assertThat(operator.runs("consume events --until-end --offset " + newest))
-                    .isEqualTo(committed.get(newest) + "\n");
-            assertThat(old.readFailure(EVENTS)).isEmpty();
+            long newest = stalled.append(producer);
+            assertThat(operator.runs("consume stalled --until-end --offset " + newest))
+                    .isEqualTo(stalled.committedFrom(newest).getFirst() + "\n");
+            assertThat(old.readFailure(STALLED)).isEmpty();
 
             Path pipe = Files.move(object, directory.resolve("pipe"));
             new RandomAccessFile(pipe.toFile(), "rw").close();
             everyReaderIsTold(old, object.getFileName() + " is missing");
 
             Files.move(saved, object, StandardCopyOption.ATOMIC_MOVE);
-            assertGets(0, () -> poll(old));
-            assertGets(0, () -> poll(oldOfKafka));
-            assertThat(old.readFailure(EVENTS)).isEmpty();
+            stalled.assertGets(0, () -> poll(old));
+            stalled.assertGets(0, () -> poll(oldOfKafka));
+            assertThat(old.readFailure(STALLED)).isEmpty();
         }
     }
 
     private void everyReaderIsTold(Consumer old, String failure) throws Exception {
         Eventually.holds(
                 WAIT,
-                () -> "the SDK names the object: " + old.readFailure(EVENTS),
-                () -> old.readFailure(EVENTS).orElseThrow().getMessage().contains(failure));
-        assertThatThrownBy(() -> fetchOne(0)).hasMessageContaining(failure);
+                () -> "the SDK names the object: " + old.readFailure(STALLED),
+                () -> old.readFailure(STALLED).orElseThrow().getMessage().contains(failure));
+        assertThatThrownBy(() -> fetchOne("stalled", 0)).hasMessageContaining(failure);
         Eventually.holds(
-                WAIT, "the console names the object", () -> console("from=0").contains(failure));
+                WAIT,
+                "the console names the object",
+                () -> console("topic=stalled&from=0").contains(failure));
         Path said = directory.resolve("consume.out");
         ProcessBuilder command = new ProcessBuilder(
                         Shell.ROOT.resolve("bin/lograft").toString(),
                         "--bootstrap",
                         brokers.bootstrap(),
                         "consume",
-                        "events",
+                        "stalled",
                         "--from-beginning")
                 .redirectErrorStream(true)
                 .redirectOutput(said.toFile());
@@ -251,147 +313,44 @@ class TieredReadsTest {
         }
     }
 
-    /** The copy is tiered too, so that the comparison reads both buckets. */
-    private void aMirrorCopiesAndVerifies() {
-        mirrorBroker.awaitReady(mirrorBroker.ids());
-        Operator target = new Operator(mirrorBroker);
-        target.runs("mirror create copy --topic events --from " + brokers.kafkaBootstrap());
-        target.sees("topic list", "events");
-        TIERED.forEach((key, value) -> target.runs("topic alter events --config " + key + "=" + value));
-        try (Lograft copy = Lograft.connect(mirrorBroker.bootstrap());
-                Consumer consumer = copy.consumer()) {
-            Eventually.holds(
-                    WAIT, "the copy is uploaded", () -> remote(partition(copy)).localStart() > 0);
-            consumer.assign(EVENTS);
-            consumer.seek(EVENTS, 0);
-            assertGets(0, () -> poll(consumer));
+    /** Each of two objects takes two seconds of the quota, so the second download cannot begin earlier. */
+    @Test
+    void downloadsKeepToTheQuotaAndAreTimed() throws Exception {
+        TopicPartition bulk = new TopicPartition("bulk", 0);
+        kafka.createTopics(List.of(new NewTopic("bulk", Map.of(0, List.of(1))).configs(TIERED)))
+                .all()
+                .get();
+        try (Producer producer = cluster.producer(
+                ProducerOptions.builder().compression(Compression.NONE).build())) {
+            for (String value : List.of(
+                    "a".repeat(2 * DOWNLOAD_BYTES_PER_SECOND), "b".repeat(2 * DOWNLOAD_BYTES_PER_SECOND), "local")) {
+                long offset =
+                        producer.send(ProducerRecord.of("bulk", value)).join().offset();
+                Eventually.holds(
+                        WAIT,
+                        "it is uploaded",
+                        () -> TieredHistory.remote(cluster, "bulk").end() > offset);
+            }
         }
-        assertThat(target.runs("mirror verify copy")).containsPattern("events +0 +" + committed.size() + " +0 ");
-    }
+        Eventually.holds(
+                WAIT,
+                "two records have left the disk",
+                () -> TieredHistory.remote(cluster, "bulk").localStart() >= 2);
 
-    /** The reader's rack is the follower's, which sends it to the leader for old records. */
-    private void theSdkReadsByOffsetAndTime() {
-        try (Consumer consumer = cluster.consumer(
-                ConsumerOptions.builder().rack("rack-" + FOLLOWER).build())) {
-            assertThat(consumer.offsetsForTimes(Map.of(EVENTS, beginMs + 70))
-                            .get(EVENTS)
-                            .offset())
-                    .isEqualTo(middle);
-            consumer.assign(EVENTS);
-            consumer.seek(EVENTS, middle);
-            assertGets(middle, () -> poll(consumer));
+        long beginNs = System.nanoTime();
+        try (Consumer consumer = cluster.consumer()) {
+            consumer.assign(bulk);
+            consumer.seek(bulk, 0);
+            assertThat(take(3, () -> poll(consumer)))
+                    .extracting(value -> value.charAt(0))
+                    .containsExactly('a', 'b', 'l');
         }
-        assertThat(operator.runs("consume events --until-end --timestamp " + (beginMs + 70))
-                        .lines())
-                .containsExactlyElementsOf(committed.tailMap(middle).values());
-        assertThat(operator.runs("consume events --until-end --isolation uncommitted")
-                        .lines())
-                .hasSize(recordCount);
-    }
 
-    private void kafkasClientReadsByOffsetAndTime() throws Exception {
-        long end = committed.lastKey() + 1;
-        Eventually.holds(WAIT, "all is uploaded", () -> remote().end() == end);
-        assertThat(offset(OffsetSpec.earliest())).isZero();
-        assertThat(offset(OffsetSpec.forTimestamp(beginMs + 70))).isEqualTo(middle);
-        assertThat(offset(OffsetSpec.earliestLocal())).isBetween(offsetOf(119), end);
-        assertThat(offset(OffsetSpec.latestTiered())).isEqualTo(end - 1);
-        assertThat(offset(OffsetSpec.earliestPendingUpload())).isEqualTo(end);
-        try (KafkaConsumer<String, String> consumer = kafkaConsumer("rack-" + FOLLOWER)) {
-            consumer.assign(List.of(ofKafka(EVENTS)));
-            // With the epoch of the first leader, the client checks its position before it reads.
-            consumer.seek(ofKafka(EVENTS), new OffsetAndMetadata(middle, Optional.of(0), ""));
-            assertGets(middle, () -> poll(consumer));
-        }
-    }
-
-    private void theConsoleAndTheSimpleApiRead() {
-        Eventually.holds(WAIT, "the console finds a record by time", () -> {
-            String answer = console("since=" + (beginMs + 70));
-            return answer.contains(value(70)) && !answer.contains(value(69)) && !answer.contains(value(80));
-        });
-        assertThat(fetchOne(offsetOf(19) + 1)).startsWith(value(40));
-    }
-
-    private void aGroupIsResetAndShowsItsLag() {
-        operator.runs("group reset-offsets audit --topic events --execute --to-timestamp " + (beginMs + 70));
-        long end = committed.lastKey() + 1;
-        operator.sees("group describe audit", "events +0 +" + middle + " +" + end + " +" + (end - middle) + " ");
-        assertThat(operator.runs("consume events --group audit --until-end").lines())
-                .containsExactlyElementsOf(committed.tailMap(middle).values());
-    }
-
-    private void aQueueRetriesBuriesAndRedrives() {
-        operator.runs("queue create jobs --topic events --attempts 2 --backoff 100ms --dead-letter dead");
-        List<String> expected = new ArrayList<>(committed.values());
-        expected.add(value(5));
-        try (QueueConsumer worker = cluster.queue("jobs").subscribe()) {
-            assertThat(take(expected.size(), () -> work(worker, value(5))))
-                    .containsExactlyInAnyOrderElementsOf(expected);
-            operator.sees("consume dead --until-end --format %h", "jobs");
-            assertThat(operator.runs("queue redrive jobs")).isEqualTo("1 record was offered again\n");
-            assertThat(take(1, () -> work(worker, ""))).containsExactly(value(5));
-        }
-    }
-
-    private void aShareConsumerReadsAfterAReset() {
-        operator.runs("queue create shared --topic events");
-        operator.runs("queue reset shared --execute --to-timestamp " + (beginMs + 70));
-        try (var consumer = new KafkaShareConsumer<>(
-                Map.<String, Object>of("bootstrap.servers", brokers.kafkaBootstrap(), "group.id", "shared"),
-                new StringDeserializer(),
-                new StringDeserializer())) {
-            consumer.subscribe(List.of("events"));
-            assertGets(middle, () -> values(consumer.poll(POLL)));
-        }
-    }
-
-    private ProducerRecord nextRecord() {
-        int number = recordCount++;
-        return ProducerRecord.of("events", value(number)).withTimestamp(beginMs + number);
-    }
-
-    private static String value(int number) {
-        return "record-" + number + "-" + "x".repeat(80);
-    }
-
-    private long offsetOf(int number) {
-        return committed.entrySet().stream()
-                .filter(record -> record.getValue().equals(value(number)))
-                .findFirst()
-                .orElseThrow()
-                .getKey();
-    }
-
-    private TopicDescription.Partition partition() {
-        return partition(cluster);
-    }
-
-    private static TopicDescription.Partition partition(Lograft of) {
-        return of.admin().describeTopic("events").partitions().getFirst();
-    }
-
-    private TopicDescription.Remote remote() {
-        return remote(partition());
-    }
-
-    private static TopicDescription.Remote remote(TopicDescription.Partition partition) {
-        return partition.log().flatMap(TopicDescription.Log::remote).orElseThrow();
-    }
-
-    /** Requires that a reader gets exactly the committed records from this offset on. */
-    private void assertGets(long from, Callable<List<String>> poll) {
-        var expected = committed.tailMap(from).values();
-        assertThat(take(expected.size(), poll)).containsExactlyElementsOf(expected);
-    }
-
-    private static List<String> take(int count, Callable<List<String>> poll) {
-        List<String> values = new ArrayList<>();
-        Eventually.holds(WAIT, () -> count + " records arrive, not only " + values.size(), () -> {
-            values.addAll(poll.call());
-            return values.size() >= count;
-        });
-        return values;
+        assertThat(Duration.ofNanos(System.nanoTime() - beginNs)).isGreaterThan(Duration.ofSeconds(2));
+        assertThat(Prometheus.get("http://" + brokers.httpAddress(1) + "/metrics"))
+                .containsPattern("lograft_remote_request_seconds_count\\{operation=\"get\"} [1-9]")
+                .containsPattern("lograft_remote_request_seconds_count\\{operation=\"put\"} [1-9]")
+                .contains("lograft_remote_download_throttle_seconds_total ");
     }
 
     private static List<String> poll(Consumer consumer) {
@@ -442,21 +401,21 @@ class TieredReadsTest {
     }
 
     private String console(String query) throws IOException, InterruptedException {
-        URI search = URI.create("http://" + brokers.httpAddress(1) + "/api/records?topic=events&" + query);
+        URI search = URI.create("http://" + brokers.httpAddress(1) + "/api/records?" + query);
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(HttpRequest.newBuilder(search).build(), HttpResponse.BodyHandlers.ofString())
                     .body();
         }
     }
 
-    private List<String> fetchOne(long offset) {
+    private List<String> fetchOne(String topic, long offset) {
         ManagedChannel channel = ManagedChannelBuilder.forTarget(brokers.address(1))
                 .usePlaintext()
                 .build();
         try {
             return LogServiceGrpc.newBlockingStub(channel)
                     .fetchOne(FetchOneRequest.newBuilder()
-                            .setTopic("events")
+                            .setTopic(topic)
                             .setOffset(offset)
                             .build())
                     .getRecordsList()
