@@ -49,7 +49,7 @@ final class DeadLetterWriter {
         }
     }
 
-    private final Leadership leadership;
+    private final LeaderTerm term;
     private final QueuePartition core;
     private final DeadLetterBatch batches;
     private final Runnable progressed;
@@ -59,12 +59,12 @@ final class DeadLetterWriter {
     /** Up to this sequence the letters go one by one, as the topic has refused them together. */
     private long singleUpTo;
 
-    DeadLetterWriter(Leadership leadership, QueuePartition core, long incarnation, Runnable progressed) {
-        this.leadership = leadership;
+    DeadLetterWriter(LeaderTerm term, QueuePartition core, long incarnation, Runnable progressed) {
+        this.term = term;
         this.core = core;
         this.progressed = progressed;
-        this.batches = DeadLetterBatch.of(
-                leadership.queue, leadership.partition.topicPartition(), leadership.partition.id(), incarnation);
+        this.batches =
+                DeadLetterBatch.of(term.queue, term.partition.topicPartition(), term.partition.id(), incarnation);
     }
 
     void flush(String topicName) {
@@ -77,7 +77,7 @@ final class DeadLetterWriter {
             return;
         }
         isBusy = true;
-        ClusterImage image = leadership.image();
+        ClusterImage image = term.image();
         TopicImage topic = image.topic(topicName).orElse(null);
         if (topic == null) {
             rest("the topic '" + topicName + "' does not exist");
@@ -87,14 +87,11 @@ final class DeadLetterWriter {
             rest("the topic '" + topicName + "' lacks the setting " + QueueSettingTable.TAKES_DEAD_LETTERS.topicKey()
                     + "=true");
         } else {
-            boolean copies =
-                    leadership.context.settings().of(image, leadership.queue, QueueSettingTable.SHARE_DEAD_LETTER_COPY);
+            boolean copies = term.context.settings().of(image, term.queue, QueueSettingTable.SHARE_DEAD_LETTER_COPY);
             DeadLetterBatch.Content content =
                     copies ? DeadLetterBatch.Content.WHOLE : DeadLetterBatch.Content.NOT_WANTED;
             OptionalInt target = core.routeDeadLetters(
-                    letters,
-                    leadership.partition.id().partition(),
-                    topic.partitions().size());
+                    letters, term.partition.id().partition(), topic.partitions().size());
             // Without a target, the write that it waits for brings the next round.
             isBusy = target.isPresent();
             target.ifPresent(number -> send(new Attempt(topic, number, letters, content, CODECS.getFirst())));
@@ -106,16 +103,16 @@ final class DeadLetterWriter {
                 attempt.letters(),
                 attempt.content(),
                 attempt.codec(),
-                leadership.loop.clock().wallMs());
+                term.loop.clock().wallMs());
         AskAboutQueueRequest request = QueueMessages.about(
-                        leadership.queue, new PartitionId(attempt.topic().id(), attempt.partition()))
+                        term.queue, new PartitionId(attempt.topic().id(), attempt.partition()))
                 .setDeadLetters(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
         CompletableFuture<AskAboutQueueResponse> answer = batch.length > RecordSettingTable.BATCH_BYTES_LIMIT
                 ? CompletableFuture.completedFuture(
                         QueueMessages.refusal(ErrorCode.RECORD_TOO_LARGE, "it is too large"))
-                : leadership.context.peers().askLeader(request);
-        leadership.when(answer, response -> answered(attempt, batch.length, response));
+                : term.context.peers().askLeader(request);
+        term.when(answer, response -> answered(attempt, batch.length, response));
     }
 
     private void answered(Attempt attempt, int sizeBytes, AskAboutQueueResponse answer) {
@@ -158,7 +155,7 @@ final class DeadLetterWriter {
 
     private void rest(String why, long forMs) {
         failure = "dead letters cannot be written, and their records stay in the queue: " + why;
-        leadership.after(forMs, this::resume);
+        term.after(forMs, this::resume);
     }
 
     private void resume() {

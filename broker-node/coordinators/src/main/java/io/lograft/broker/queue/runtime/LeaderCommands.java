@@ -21,11 +21,11 @@ import java.util.function.Consumer;
  * <p>Owned by: the queue's loop.
  */
 final class LeaderCommands {
-    private final HostedQueue queue;
+    private final QueueScheduler queue;
     private final PartitionId partition;
     private final Consumer<QueueReport> answer;
 
-    LeaderCommands(HostedQueue queue, PartitionId partition, Consumer<QueueReport> answer) {
+    LeaderCommands(QueueScheduler queue, PartitionId partition, Consumer<QueueReport> answer) {
         this.queue = queue;
         this.partition = partition;
         this.answer = answer;
@@ -33,8 +33,8 @@ final class LeaderCommands {
 
     void run(QueueCommand command) {
         if (command instanceof QueueCommand.Start || command instanceof QueueCommand.Reset) {
-            queue.find(partition, this::refused).ifPresent(led -> {
-                if (isLoop(led.leadership())) {
+            queue.find(partition, this::refused).ifPresent(term -> {
+                if (isLoop(term)) {
                     answer.accept(QueueReport.refused(
                             ErrorCode.INVALID_CONFIG,
                             DeadLetterRules.loop(queue.policy().deadLetterTopic())));
@@ -48,13 +48,9 @@ final class LeaderCommands {
     }
 
     /** A backup of 0.3.0 may have such a loop, and must still be restored. Workers get no records from it. */
-    private boolean isLoop(Leadership leadership) {
-        return leadership
-                        .partition
-                        .topicPartition()
-                        .topic()
-                        .equals(queue.policy().deadLetterTopic())
-                && !leadership.image().remote().isBeingRestored();
+    private boolean isLoop(LeaderTerm term) {
+        return term.partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())
+                && !term.image().remote().isBeingRestored();
     }
 
     private void carryOut(QueueCommand command) {
@@ -69,37 +65,36 @@ final class LeaderCommands {
                         ErrorCode.INVALID_REQUEST,
                         "one command redrives " + QueueCommand.Redrive.OFFSETS_MAX + " records at most"));
             case QueueCommand.Reset reset ->
-                queue.find(partition, this::refused).ifPresent(led -> reset(led.leadership(), reset.offset()));
+                queue.find(partition, this::refused).ifPresent(term -> reset(term, reset.offset()));
             case QueueCommand.Delete delete ->
                 queue.find(partition, this::refused)
-                        .ifPresent(led -> replace(led.leadership(), ByteString.EMPTY, QueueStatus.NOT_STARTED));
+                        .ifPresent(term -> replace(term, ByteString.EMPTY, QueueStatus.NOT_STARTED));
             case QueueCommand.Start start ->
-                queue.find(partition, this::refused).ifPresent(led -> start(led.leadership(), start));
+                queue.find(partition, this::refused).ifPresent(term -> start(term, start));
             default -> queue.withState(partition, false, (loaded, time) -> run(command, loaded, time), this::refused);
         }
     }
 
     /** A topic that was restored under another name has state already, but the queue does not list it yet. */
-    private void start(Leadership leadership, QueueCommand.Start start) {
+    private void start(LeaderTerm term, QueueCommand.Start start) {
         queue.withState(
                 partition,
                 true,
                 (loaded, time) -> {
                     QueueReport report = loaded.core.run(start, loaded.obstacle(time), time);
-                    enrol(leadership, () -> answer.accept(report));
+                    enrol(term, () -> answer.accept(report));
                 },
                 this::refused);
     }
 
-    private void enrol(Leadership leadership, Runnable then) {
-        leadership
-                .enrolment()
+    private void enrol(LeaderTerm term, Runnable then) {
+        term.enrolment()
                 .ifPresentOrElse(
-                        enrolment -> ask(leadership, enrolment, then),
+                        enrolment -> ask(term, enrolment, then),
                         () -> answer.accept(QueueReport.refused(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted")));
     }
 
-    private void run(QueueCommand command, LoadedPartition loaded, QueueTime time) {
+    private void run(QueueCommand command, QueuePartitionRuntime loaded, QueueTime time) {
         QueueReport report = loaded.core.run(command, loaded.obstacle(time), time);
         if (report.changedCount() == 0) {
             answer.accept(report);
@@ -109,42 +104,40 @@ final class LeaderCommands {
         }
     }
 
-    private void refused(LedPartition.Refusal why) {
+    private void refused(LeaderTerm.Refusal why) {
         answer.accept(
                 why.code() == ErrorCode.NONE
                         ? QueueReport.of(QueueStatus.NOT_STARTED)
                         : QueueReport.refused(why.code(), why.message()));
     }
 
-    private void reset(Leadership leadership, long askedOffset) {
-        ReadView view = leadership.partition.view();
+    private void reset(LeaderTerm term, long askedOffset) {
+        ReadView view = term.partition.view();
         long offset = Math.max(askedOffset, view.logStartOffset());
         long endOffset = Math.max(offset, view.highWatermark());
-        int epoch =
-                offset > view.highWatermark() ? -1 : leadership.partition.log().epochAt(offset - 1);
+        int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
         ByteString state = ByteString.copyFrom(
                 QueueHead.at(offset, epoch, queue.policy().rules()).encode());
         QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
-        enrol(leadership, () -> replace(leadership, state, status));
+        enrol(term, () -> replace(term, state, status));
     }
 
-    private void replace(Leadership leadership, ByteString state, QueueStatus status) {
+    private void replace(LeaderTerm term, ByteString state, QueueStatus status) {
         QueueReset.Builder reset = QueueReset.newBuilder()
-                .setLeaderEpoch(leadership.epoch)
-                .setMetadataIndex(leadership.image().index())
+                .setLeaderEpoch(term.epoch)
+                .setMetadataIndex(term.image().index())
                 .setState(state);
-        ask(leadership, leadership.question().setReset(reset).build(), () -> answer.accept(QueueReport.of(status)));
+        ask(term, term.question().setReset(reset).build(), () -> answer.accept(QueueReport.of(status)));
     }
 
-    private void ask(Leadership leadership, AskAboutQueueRequest request, Runnable then) {
-        var unused = leadership
-                .context
+    private void ask(LeaderTerm term, AskAboutQueueRequest request, Runnable then) {
+        var unused = term.context
                 .peers()
                 .askStoreAgain(request)
-                .thenAccept(response -> leadership.loop.execute(() -> {
+                .thenAccept(response -> term.loop.execute(() -> {
                     // Also after a failure, as the store may have taken the request all the same.
                     if (request.hasReset()) {
-                        leadership.context.queues().apply(queue.name()).drop(partition);
+                        QueueScheduler.of(term.context, queue.name()).drop(partition);
                     }
                     if (response.hasFailure()) {
                         answer.accept(QueueMessages.report(response));

@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
  * <p>Owned by: the queue's loop.
  */
 record LetterOffer(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
-    void run(HostedQueue queue) {
+    void run(QueueScheduler queue) {
         queue.withState(QueueMessages.partition(request), false, this::offer, this::refused);
     }
 
-    private void offer(LoadedPartition loaded, QueueTime time) {
+    private void offer(QueuePartitionRuntime loaded, QueueTime time) {
         QueueLettersOffer offer = request.getOfferLetters();
         PartitionId from = new PartitionId(RedriveMessages.topicId(offer.getTopicId()), offer.getPartition());
         List<Letter> letters =
@@ -44,7 +44,7 @@ record LetterOffer(AskAboutQueueRequest request, CompletableFuture<AskAboutQueue
         }
     }
 
-    private void report(Optional<LettersTaken> taken, LoadedPartition loaded, QueueTime time) {
+    private void report(Optional<LettersTaken> taken, QueuePartitionRuntime loaded, QueueTime time) {
         if (taken.isEmpty()) {
             String obstacle = loaded.obstacle(time);
             answer.complete(QueueMessages.refusal(
@@ -62,7 +62,7 @@ record LetterOffer(AskAboutQueueRequest request, CompletableFuture<AskAboutQueue
     }
 
     /** A queue that has not started on the partition has finished none of its records, so it skips the letters. */
-    private void refused(LedPartition.Refusal why) {
+    private void refused(LeaderTerm.Refusal why) {
         answer.complete(
                 why.code() == ErrorCode.NONE
                         ? AskAboutQueueResponse.getDefaultInstance()

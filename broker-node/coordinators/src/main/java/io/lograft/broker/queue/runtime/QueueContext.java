@@ -1,13 +1,14 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.metadata.image.ClusterImage;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /**
  * The parts that all queues of a broker use.
  *
- * @param queues finds a queue by its name; only on the loop of that queue
+ * @param schedulers by the name of their queue; each entry is used and changed only on that queue's loop
  */
 record QueueContext(
         Supplier<ClusterImage> image,
@@ -15,5 +16,10 @@ record QueueContext(
         QueueSettings settings,
         QueuePeers peers,
         QueueMemory memory,
-        Function<String, HostedQueue> queues,
-        QueueLeaders.TopicAdditions additions) {}
+        ConcurrentMap<String, QueueScheduler> schedulers,
+        QueueLeaders.TopicAdditions additions) {
+
+    EventLoop loopOf(String queue) {
+        return local.loops().loopFor(queue.hashCode());
+    }
+}

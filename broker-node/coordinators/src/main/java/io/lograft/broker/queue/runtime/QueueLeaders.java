@@ -20,8 +20,6 @@ import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.queue.store.StoreQuestions;
-import io.lograft.broker.replica.ProduceOutcome;
-import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.service.LeadershipBarrier;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.offset.LeaderOffsets;
@@ -38,8 +36,6 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
-import io.lograft.record.SentSequences;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +45,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** All queues of this broker, its part of their store, and its link to the other brokers. Safe for use by several threads. */
+/** Puts together a broker's parts for queues, and is their one entry for the fronts. Safe for use by several threads. */
 public final class QueueLeaders implements QueueCoordination {
-    private static final long DEAD_LETTERS_WITHIN_MS = 5_000;
     private static final long METRICS_WITHIN_MS = 1_000;
 
     /**
@@ -90,11 +84,7 @@ public final class QueueLeaders implements QueueCoordination {
 
     private final QueueContext context;
     private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
-    private final QueueNames queueNames;
-    private final BindableService peerService;
-
-    /** Each entry is used and changed only on the loop of its queue. */
-    private final Map<String, HostedQueue> queues = new ConcurrentHashMap<>();
+    private final QueuePeerApi peerService;
 
     /** Before the broker has its first replica. The session must also call {@link #imageChanged}. */
     public static QueueLeaders attach(Cluster cluster, Local local, QueueSettings settings) {
@@ -111,7 +101,7 @@ public final class QueueLeaders implements QueueCoordination {
                 settings,
                 peers,
                 new QueueMemory(local.bytesMax()),
-                this::hosted,
+                new ConcurrentHashMap<>(),
                 cluster.additions());
         store = new CoordinatorRuntime<>(
                 StoreQuestions.KIND,
@@ -119,8 +109,11 @@ public final class QueueLeaders implements QueueCoordination {
                 local.loops(),
                 () -> true,
                 cluster.image());
-        queueNames = cluster.names();
-        peerService = new QueuePeerApi(cluster.image(), this::answer);
+        peerService = new QueuePeerApi(context, store, cluster.names());
+    }
+
+    private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest ofThisBroker) {
+        return peerService.dispatch(ofThisBroker);
     }
 
     private boolean isDeleted(ByteString topicId, long metadataIndex) {
@@ -151,23 +144,7 @@ public final class QueueLeaders implements QueueCoordination {
 
     @Override
     public QueueWorker open(String queue, String member, WorkerKind kind, QueueWorker.Listener listener) {
-        return new WorkerSession(member, kind, listener, work -> onLoop(queue, work));
-    }
-
-    private EventLoop loopOf(String queue) {
-        return context.local().loops().loopFor(queue.hashCode());
-    }
-
-    private void onLoop(String queue, Consumer<HostedQueue> work) {
-        loopOf(queue).execute(() -> work.accept(hosted(queue)));
-    }
-
-    /** On the queue's loop. A round follows whatever the caller does with it. */
-    private HostedQueue hosted(String name) {
-        HostedQueue queue = queues.computeIfAbsent(
-                name, absent -> new HostedQueue(context, name, loopOf(name), unused -> queues.remove(name, unused)));
-        queue.wake();
-        return queue;
+        return new WorkerSession(context, queue, member, kind, listener);
     }
 
     @Override
@@ -222,7 +199,7 @@ public final class QueueLeaders implements QueueCoordination {
     /** Runs one call of a redrive, over the letters in this topic. */
     public CompletableFuture<RedriveOutcome> redrive(
             String queue, TopicImage letters, Optional<RedriveCursor> resume, RedriveSteps steps) {
-        EventLoop loop = loopOf(queue);
+        EventLoop loop = context.loopOf(queue);
         Redrive core = new Redrive(
                 letters.id(), letters.partitions().size(), resume, loop.clock().nowMs());
         return new RedriveRun(core, steps, loop).begin();
@@ -231,7 +208,7 @@ public final class QueueLeaders implements QueueCoordination {
     /** Redrives the letters at these offsets of the dead-letter topic's partitions. */
     public CompletableFuture<RedriveOutcome> redriveChosen(
             String queue, Map<PartitionId, Set<Long>> letters, RedriveSteps steps) {
-        return new RedriveRun(new ChosenRedrive(letters), steps, loopOf(queue)).begin();
+        return new RedriveRun(new ChosenRedrive(letters), steps, context.loopOf(queue)).begin();
     }
 
     @Override
@@ -252,68 +229,13 @@ public final class QueueLeaders implements QueueCoordination {
     /** Of the loaded partitions. A queue whose loop is busy for too long is left out. */
     public CompletableFuture<List<QueueMetrics.Sample>> samples() {
         List<CompletableFuture<List<QueueMetrics.Sample>>> parts = new ArrayList<>();
-        for (String name : new TreeSet<>(queues.keySet())) {
+        for (String name : new TreeSet<>(context.schedulers().keySet())) {
             CompletableFuture<List<QueueMetrics.Sample>> part = new CompletableFuture<>();
-            onLoop(name, queue -> part.complete(queue.samples()));
+            QueueScheduler.execute(context, name, queue -> part.complete(queue.samples()));
             parts.add(part.completeOnTimeout(List.of(), METRICS_WITHIN_MS, TimeUnit.MILLISECONDS));
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(done ->
                         parts.stream().flatMap(part -> part.join().stream()).toList());
-    }
-
-    /** Answers a question of this broker or another. */
-    private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest request) {
-        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
-        if (request.hasDeadLetters()) {
-            appendDeadLetters(request, answer);
-        } else if (request.hasReadLetters()) {
-            return new LetterReading(context, loopOf(request.getQueue()), request).begin();
-        } else if (request.hasOfferLetters()) {
-            onLoop(request.getQueue(), new LetterOffer(request, answer)::run);
-        } else if (request.hasCheckName()) {
-            return queueNames
-                    .check()
-                    .apply(request.getQueue())
-                    .thenApply(found -> found.error() == ErrorCode.NONE
-                            ? AskAboutQueueResponse.getDefaultInstance()
-                            : QueueMessages.refusal(found.error(), found.message()));
-        } else if (request.hasReminder()) {
-            onLoop(request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));
-            answer.complete(AskAboutQueueResponse.getDefaultInstance());
-        } else if (request.hasCommand()) {
-            QueueMessages.command(request.getCommand())
-                    .ifPresentOrElse(
-                            command -> onLoop(
-                                    request.getQueue(),
-                                    queue -> new LeaderCommands(
-                                                    queue,
-                                                    QueueMessages.partition(request),
-                                                    report -> answer.complete(QueueMessages.message(report)))
-                                            .run(command)),
-                            () -> answer.complete(
-                                    QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
-        } else {
-            return store.handleAsOfNow(request, new CompletableFuture<>());
-        }
-        return answer;
-    }
-
-    private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
-        ProduceIntake.Batch batch = new ProduceIntake.Batch(
-                QueueMessages.partition(request),
-                ByteBuffer.wrap(request.getDeadLetters().toByteArray()),
-                RequiredAcks.ALL,
-                DEAD_LETTERS_WITHIN_MS,
-                -1,
-                SentSequences.NONE,
-                Optional.empty());
-        new ProduceIntake(context.local().intakes(), request.getPartition(), () -> {})
-                .accept(
-                        batch,
-                        (outcome, timeMs) -> answer.complete(
-                                outcome instanceof ProduceOutcome.Refused refused
-                                        ? QueueMessages.refusal(refused.code(), refused.message())
-                                        : AskAboutQueueResponse.getDefaultInstance()));
     }
 }

@@ -1,28 +1,39 @@
 package io.lograft.broker.queue.runtime;
 
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.coordinator.CoordinatorRuntime;
+import io.lograft.broker.queue.service.QueueNames;
+import io.lograft.broker.queue.store.QueueStateShard;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.RequiredAcks;
+import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.transport.Responder;
-import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueuePeerServiceGrpc;
+import io.lograft.record.SentSequences;
+import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
-/** Serves other brokers' questions about queues. Safe for use by several threads. */
+/** Serves the brokers' questions about queues. Safe for use by several threads. */
 final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
-    private final Supplier<ClusterImage> image;
-    private final Function<AskAboutQueueRequest, CompletableFuture<AskAboutQueueResponse>> here;
+    private static final long DEAD_LETTERS_WITHIN_MS = 5_000;
+
+    private final QueueContext context;
+    private final CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store;
+    private final QueueNames queueNames;
 
     QueuePeerApi(
-            Supplier<ClusterImage> image,
-            Function<AskAboutQueueRequest, CompletableFuture<AskAboutQueueResponse>> here) {
-        this.image = image;
-        this.here = here;
+            QueueContext context,
+            CoordinatorRuntime<QueueStateShard, AskAboutQueueRequest, AskAboutQueueResponse> store,
+            QueueNames queueNames) {
+        this.context = context;
+        this.store = store;
+        this.queueNames = queueNames;
     }
 
     @Override
@@ -32,7 +43,7 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
 
     private CompletableFuture<AskAboutQueueResponse> answer(AskAboutQueueRequest request) {
         // The asking broker may have seen the upgrade first.
-        if (!InternalTopic.QUEUES.isReservedIn(image.get().metadataVersion())) {
+        if (!InternalTopic.QUEUES.isReservedIn(context.image().get().metadataVersion())) {
             return refuse(ErrorCode.UNAVAILABLE, InternalTopic.QUEUES.refusalBeforeUpgrade());
         }
         int topicIdBytes = switch (request.getKindCase()) {
@@ -42,10 +53,67 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
         if (request.getTopicId().size() != topicIdBytes || request.getPartition() < 0) {
             return refuse(ErrorCode.INVALID_REQUEST, "the question has a malformed topic id or partition");
         }
-        return here.apply(request);
+        return dispatch(request);
     }
 
     private static CompletableFuture<AskAboutQueueResponse> refuse(ErrorCode code, String message) {
         return CompletableFuture.completedFuture(QueueMessages.refusal(code, message));
+    }
+
+    /** Takes a well-formed question to the part that answers it. This broker's own questions enter here. */
+    CompletableFuture<AskAboutQueueResponse> dispatch(AskAboutQueueRequest request) {
+        CompletableFuture<AskAboutQueueResponse> answer = new CompletableFuture<>();
+        if (request.hasDeadLetters()) {
+            appendDeadLetters(request, answer);
+        } else if (request.hasReadLetters()) {
+            return new LetterReading(context, context.loopOf(request.getQueue()), request).begin();
+        } else if (request.hasOfferLetters()) {
+            QueueScheduler.execute(context, request.getQueue(), new LetterOffer(request, answer)::run);
+        } else if (request.hasCheckName()) {
+            return queueNames
+                    .check()
+                    .apply(request.getQueue())
+                    .thenApply(found -> found.error() == ErrorCode.NONE
+                            ? AskAboutQueueResponse.getDefaultInstance()
+                            : QueueMessages.refusal(found.error(), found.message()));
+        } else if (request.hasReminder()) {
+            QueueScheduler.execute(
+                    context, request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));
+            answer.complete(AskAboutQueueResponse.getDefaultInstance());
+        } else if (request.hasCommand()) {
+            QueueMessages.command(request.getCommand())
+                    .ifPresentOrElse(
+                            command -> QueueScheduler.execute(
+                                    context,
+                                    request.getQueue(),
+                                    queue -> new LeaderCommands(
+                                                    queue,
+                                                    QueueMessages.partition(request),
+                                                    report -> answer.complete(QueueMessages.message(report)))
+                                            .run(command)),
+                            () -> answer.complete(
+                                    QueueMessages.refusal(ErrorCode.INVALID_REQUEST, "the command is unknown")));
+        } else {
+            return store.handleAsOfNow(request, new CompletableFuture<>());
+        }
+        return answer;
+    }
+
+    private void appendDeadLetters(AskAboutQueueRequest request, CompletableFuture<AskAboutQueueResponse> answer) {
+        ProduceIntake.Batch batch = new ProduceIntake.Batch(
+                QueueMessages.partition(request),
+                ByteBuffer.wrap(request.getDeadLetters().toByteArray()),
+                RequiredAcks.ALL,
+                DEAD_LETTERS_WITHIN_MS,
+                -1,
+                SentSequences.NONE,
+                Optional.empty());
+        new ProduceIntake(context.local().intakes(), request.getPartition(), () -> {})
+                .accept(
+                        batch,
+                        (outcome, timeMs) -> answer.complete(
+                                outcome instanceof ProduceOutcome.Refused refused
+                                        ? QueueMessages.refusal(refused.code(), refused.message())
+                                        : AskAboutQueueResponse.getDefaultInstance()));
     }
 }

@@ -53,43 +53,28 @@ final class StateLoading {
             long cutOffset,
             boolean isTakenOver) {}
 
-    /** Gets one call. */
-    interface Outcome {
-        void loaded(Loaded loaded);
-
-        /** There is no state, and none was to be made. */
-        void absent();
-
-        void failed(ErrorCode code, String message);
-    }
-
-    private final Leadership leadership;
+    private final LeaderTerm term;
     private final boolean starts;
-    private final Outcome outcome;
     private final ScanRules rules;
     private final SortedMap<Long, ByteBuffer> pages = new TreeMap<>();
     private long endOffset;
     private AskAboutQueueResponse first;
 
-    StateLoading(Leadership leadership, boolean starts, Outcome outcome) {
-        this.leadership = leadership;
+    /** It ends with one call of the term: {@code loaded}, {@code absent} or {@code failed}. */
+    StateLoading(LeaderTerm term, boolean starts) {
+        this.term = term;
         this.starts = starts;
-        this.outcome = outcome;
-        this.rules = leadership
-                .context
-                .settings()
-                .policy(leadership.image(), leadership.queue)
-                .rules();
+        this.rules = term.context.settings().policy(term.image(), term.queue).rules();
     }
 
     void begin() {
         find(new OffsetQuestion.Position.Latest(), deadlineMs(), end -> {
             endOffset = end;
             QueueLoad.Builder load = QueueLoad.newBuilder()
-                    .setLeaderEpoch(leadership.epoch)
-                    .setMetadataIndex(leadership.image().index())
+                    .setLeaderEpoch(term.epoch)
+                    .setMetadataIndex(term.image().index())
                     .setCreates(starts);
-            ask(leadership.question().setLoad(load).build(), deadlineMs(), answer -> {
+            ask(term.question().setLoad(load).build(), deadlineMs(), answer -> {
                 first = answer;
                 pagesRead(answer);
             });
@@ -103,13 +88,13 @@ final class StateLoading {
             QueuePagesRead.Builder read = QueuePagesRead.newBuilder()
                     .setFence(first.getHead().getFence())
                     .setFromPage(pages.lastKey() + 1);
-            ask(leadership.question().setReadPages(read).build(), deadlineMs(), this::pagesRead);
+            ask(term.question().setReadPages(read).build(), deadlineMs(), this::pagesRead);
         } else if (!first.getHead().getState().isEmpty()) {
             resume();
         } else if (starts) {
             start();
         } else {
-            outcome.absent();
+            term.absent();
         }
     }
 
@@ -118,12 +103,12 @@ final class StateLoading {
         try {
             head = QueueHead.decode(first.getHead().getState().asReadOnlyByteBuffer());
         } catch (IllegalArgumentException | BufferUnderflowException malformed) {
-            outcome.failed(ErrorCode.STORAGE_ERROR, "its stored state cannot be decoded: " + malformed);
+            term.failed(ErrorCode.STORAGE_ERROR, "its stored state cannot be decoded: " + malformed);
             return;
         }
-        boolean isTakenOver = first.getFormerLeaderEpoch() != leadership.epoch;
-        LongConsumer done = cut -> outcome.loaded(new Loaded(first.getHead(), head, pages, cut, isTakenOver));
-        if (head.lastEpoch() < 0 || head.lastEpoch() >= leadership.epoch) {
+        boolean isTakenOver = first.getFormerLeaderEpoch() != term.epoch;
+        LongConsumer done = cut -> term.loaded(new Loaded(first.getHead(), head, pages, cut, isTakenOver));
+        if (head.lastEpoch() < 0 || head.lastEpoch() >= term.epoch) {
             done.accept(head.next());
         } else {
             find(
@@ -134,35 +119,30 @@ final class StateLoading {
     }
 
     private void start() {
-        Optional<AskAboutQueueRequest> enrolment = leadership.enrolment();
+        Optional<AskAboutQueueRequest> enrolment = term.enrolment();
         if (enrolment.isEmpty()) {
-            outcome.failed(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted");
+            term.failed(ErrorCode.UNKNOWN_TOPIC, "the topic is deleted");
             return;
         }
         ask(enrolment.get(), deadlineMs(), answer -> {
-            PartitionId id = leadership.partition.id();
+            PartitionId id = term.partition.id();
             boolean isAddedLater = !answer.getFirstSeen().getTopicId().equals(QueueMessages.bytes(id.topic()))
                     || id.partition() >= answer.getFirstSeen().getPartitionCount();
             OffsetQuestion.Position position = isAddedLater
                     ? new OffsetQuestion.Position.Earliest()
-                    : leadership
-                            .context
+                    : term.context
                             .settings()
-                            .start(
-                                    leadership.image(),
-                                    leadership.queue,
-                                    leadership.loop.clock().wallMs());
+                            .start(term.image(), term.queue, term.loop.clock().wallMs());
             // A partition that is added to a topic is no new topic. A recreated topic is one, and has a partition 0.
             CompletableFuture<Void> announced = id.partition() > 0 && isAddedLater
                     ? CompletableFuture.completedFuture(null)
-                    : leadership
-                            .context
+                    : term.context
                             .additions()
-                            .added(leadership.queue, enrolment.get().getEnrol().getName());
+                            .added(term.queue, enrolment.get().getEnrol().getName());
             if (announced.isDone()) {
                 startAt(position);
             } else {
-                leadership.when(announced, done -> startAt(position));
+                term.when(announced, done -> startAt(position));
             }
         });
     }
@@ -177,31 +157,30 @@ final class StateLoading {
     }
 
     private void storeStart(long offset) {
-        QueueHead head = QueueHead.at(offset, leadership.partition.log().epochAt(offset - 1), rules);
+        QueueHead head = QueueHead.at(offset, term.partition.log().epochAt(offset - 1), rules);
         QueueWrite.Builder write = QueueWrite.newBuilder()
                 .setFence(first.getHead().getFence())
                 .setNumber(1)
                 .setState(ByteString.copyFrom(head.encode()));
         QueueHeadValue stored = first.getHead().toBuilder().setWriteCount(1).build();
         ask(
-                leadership.question().setWrite(write).build(),
+                term.question().setWrite(write).build(),
                 deadlineMs(),
-                answer -> outcome.loaded(new Loaded(stored, head, pages, offset, false)));
+                answer -> term.loaded(new Loaded(stored, head, pages, offset, false)));
     }
 
     private long deadlineMs() {
-        return leadership.loop.clock().nowMs() + PATIENCE_MS;
+        return term.loop.clock().nowMs() + PATIENCE_MS;
     }
 
     private void find(OffsetQuestion.Position position, long deadlineMs, LongConsumer then) {
-        OffsetQuestion question =
-                new OffsetQuestion(leadership.partition.id(), leadership.epoch, position, rules.isolation());
-        leadership.when(leadership.context.local().offsets().find(question), finding -> {
+        OffsetQuestion question = new OffsetQuestion(term.partition.id(), term.epoch, position, rules.isolation());
+        term.when(term.context.local().offsets().find(question), finding -> {
             switch (finding) {
                 case OffsetFinding.Found found -> then.accept(found.offset());
                 case OffsetFinding.Refused refused -> {
                     if (!retries(refused.code(), deadlineMs, () -> find(position, deadlineMs, then))) {
-                        outcome.failed(ErrorCode.NOT_LEADER, refused.message());
+                        term.failed(ErrorCode.NOT_LEADER, refused.message());
                     }
                 }
             }
@@ -209,14 +188,14 @@ final class StateLoading {
     }
 
     private void ask(AskAboutQueueRequest request, long deadlineMs, Consumer<AskAboutQueueResponse> then) {
-        leadership.when(leadership.context.peers().askStore(request), answer -> {
+        term.when(term.context.peers().askStore(request), answer -> {
             ErrorCode code = QueueMessages.error(answer);
             if (code == ErrorCode.NONE) {
                 then.accept(answer);
             } else if (code == ErrorCode.FENCED_LEADER_EPOCH) {
-                outcome.failed(ErrorCode.NOT_LEADER, answer.getFailure().getMessage());
+                term.failed(ErrorCode.NOT_LEADER, answer.getFailure().getMessage());
             } else if (!retries(code, deadlineMs, () -> ask(request, deadlineMs, then))) {
-                outcome.failed(
+                term.failed(
                         code.isRetriable() ? ErrorCode.COORDINATOR_NOT_AVAILABLE : code,
                         answer.getFailure().getMessage());
             }
@@ -224,9 +203,9 @@ final class StateLoading {
     }
 
     private boolean retries(ErrorCode code, long deadlineMs, Runnable again) {
-        boolean retries = code.isRetriable() && leadership.loop.clock().nowMs() < deadlineMs;
+        boolean retries = code.isRetriable() && term.loop.clock().nowMs() < deadlineMs;
         if (retries) {
-            leadership.after(AGAIN_AFTER_MS, again);
+            term.after(AGAIN_AFTER_MS, again);
         }
         return retries;
     }

@@ -13,7 +13,6 @@ import io.lograft.proto.v1.QueueWrite;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
  * Stores the changes of a queue's partition, one write at a time, and holds the answers that wait for them. A write whose
@@ -36,11 +35,10 @@ final class StateWriter {
 
     private record Waiting(long change, long deadlineMs, BiConsumer<ErrorCode, String> answer) {}
 
-    private final Leadership leadership;
+    private final LeaderTerm term;
     private final QueuePartition core;
     private final long fence;
     private final Runnable progressed;
-    private final Consumer<String> fenced;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private long writeCount;
     private boolean isWriting;
@@ -49,19 +47,13 @@ final class StateWriter {
     private boolean isProofWanted;
     private String failure = "";
 
-    StateWriter(
-            Leadership leadership,
-            QueuePartition core,
-            QueueHeadValue stored,
-            Runnable progressed,
-            Consumer<String> fenced) {
-        this.leadership = leadership;
+    StateWriter(LeaderTerm term, QueuePartition core, QueueHeadValue stored, Runnable progressed) {
+        this.term = term;
         this.core = core;
         this.fence = stored.getFence();
         this.writeCount = stored.getWriteCount();
         this.progressed = progressed;
-        this.fenced = fenced;
-        this.begunAtMs = leadership.loop.clock().nowMs();
+        this.begunAtMs = term.loop.clock().nowMs();
     }
 
     /** Answers with NONE once the changes so far are stored, or with the reason why that is not known. */
@@ -69,8 +61,7 @@ final class StateWriter {
         if (core.isStored(core.awaitedChange())) {
             answer.accept(ErrorCode.NONE, "");
         } else {
-            waiting.add(
-                    new Waiting(core.awaitedChange(), leadership.loop.clock().nowMs() + ANSWER_WITHIN_MS, answer));
+            waiting.add(new Waiting(core.awaitedChange(), term.loop.clock().nowMs() + ANSWER_WITHIN_MS, answer));
         }
     }
 
@@ -106,16 +97,16 @@ final class StateWriter {
                 .forEach((number, bytes) -> message.addPages(
                         QueuePage.newBuilder().setNumber(number).setContent(UnsafeByteOperations.unsafeWrap(bytes))));
         write.redriven().forEach((letters, place) -> message.addRedriven(LetterPositions.message(letters, place)));
-        return leadership.question().setWrite(message).build();
+        return term.question().setWrite(message).build();
     }
 
     private void send(StateWrite write, AskAboutQueueRequest message) {
-        leadership.when(leadership.context.peers().askStore(message), answer -> {
+        term.when(term.context.peers().askStore(message), answer -> {
             failure = answer.getFailure().getMessage();
             switch (QueueMessages.error(answer)) {
                 case NONE -> stored(write);
-                case FENCED_LEADER_EPOCH -> fenced.accept(failure);
-                default -> leadership.after(AGAIN_AFTER_MS, () -> send(write, message));
+                case FENCED_LEADER_EPOCH -> term.end(ErrorCode.NOT_LEADER, failure);
+                default -> term.after(AGAIN_AFTER_MS, () -> send(write, message));
             }
         });
     }

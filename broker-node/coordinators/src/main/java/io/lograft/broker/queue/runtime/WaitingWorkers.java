@@ -45,7 +45,7 @@ final class WaitingWorkers {
         }
     }
 
-    private final HostedQueue queue;
+    private final QueueScheduler queue;
     private final EventLoop loop;
     private final Map<WorkerSession, Wait> waits = new LinkedHashMap<>();
 
@@ -55,7 +55,7 @@ final class WaitingWorkers {
     /** The partitions that have nothing more to give in this round. */
     private final Set<PartitionId> dry = new HashSet<>();
 
-    WaitingWorkers(HostedQueue queue, EventLoop loop) {
+    WaitingWorkers(QueueScheduler queue, EventLoop loop) {
         this.queue = queue;
         this.loop = loop;
     }
@@ -120,7 +120,7 @@ final class WaitingWorkers {
         for (int i = 0; i < demand.partitions().size(); i++) {
             PartitionId id =
                     demand.partitions().get((first + i) % demand.partitions().size());
-            LoadedPartition loaded = dry.contains(id) ? null : serving(id, time, answer);
+            QueuePartitionRuntime loaded = dry.contains(id) ? null : serving(id, time, answer);
             if (loaded == null) {
                 continue;
             }
@@ -163,32 +163,24 @@ final class WaitingWorkers {
     }
 
     /** Null if the partition gives no records now; a refusal is added to the answer. */
-    private LoadedPartition serving(PartitionId id, QueueTime time, List<Acquired> answer) {
-        Consumer<LedPartition.Refusal> refuse = why -> answer.add(Acquired.refused(id, why.code(), why.message()));
-        LedPartition partition = queue.find(id, refuse).orElse(null);
-        if (partition == null) {
+    private QueuePartitionRuntime serving(PartitionId id, QueueTime time, List<Acquired> answer) {
+        Consumer<LeaderTerm.Refusal> refuse = why -> answer.add(Acquired.refused(id, why.code(), why.message()));
+        LeaderTerm term = queue.find(id, refuse).orElse(null);
+        if (term == null) {
             return null;
         }
-        if (partition
-                .leadership()
-                .partition
-                .topicPartition()
-                .topic()
-                .equals(queue.policy().deadLetterTopic())) {
-            refuse.accept(new LedPartition.Refusal(
-                    ErrorCode.INVALID_REQUEST, partition.leadership() + ": a queue cannot read its own dead letters"));
+        if (term.partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())) {
+            refuse.accept(new LeaderTerm.Refusal(
+                    ErrorCode.INVALID_REQUEST, term + ": a queue cannot read its own dead letters"));
             return null;
         }
-        partition.use(true, time);
-        partition.refusal().ifPresent(refuse);
-        return partition
-                .current()
-                .filter(loaded -> !loaded.awaitsReclaims(time))
-                .orElse(null);
+        term.use(true, time);
+        term.refusal().ifPresent(refuse);
+        return term.current().filter(loaded -> !loaded.awaitsReclaims(time)).orElse(null);
     }
 
     /** Returns false if there is no work, so that an idle queue writes nothing. */
-    private boolean proveForWork(PartitionId id, LoadedPartition loaded, QueueTime time) {
+    private boolean proveForWork(PartitionId id, QueuePartitionRuntime loaded, QueueTime time) {
         if (loaded.core.available(1, time) == 0) {
             noteEmpty(id, loaded, true);
             return false;
@@ -197,7 +189,7 @@ final class WaitingWorkers {
         return true;
     }
 
-    private void notice(PartitionId id, LoadedPartition loaded, QueueTime time, List<Acquired> answer) {
+    private void notice(PartitionId id, QueuePartitionRuntime loaded, QueueTime time, List<Acquired> answer) {
         if (loaded.core.available(told.size() + 1, time) > told.size()) {
             answer.add(new Acquired(id, ErrorCode.NONE, "", List.of(), List.of(), 0));
         } else {
@@ -206,7 +198,7 @@ final class WaitingWorkers {
     }
 
     /** {@code isForAll} is false if the partition may only have had nothing that fits into this answer. */
-    private void noteEmpty(PartitionId id, LoadedPartition loaded, boolean isForAll) {
+    private void noteEmpty(PartitionId id, QueuePartitionRuntime loaded, boolean isForAll) {
         if (isForAll) {
             dry.add(id);
         }

@@ -14,12 +14,12 @@ import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** A worker's session: takes its calls to the loop of its queue. Safe for use by several threads. */
 final class WorkerSession extends LeaseHolder implements QueueWorker {
-    private final Consumer<Consumer<HostedQueue>> onLoop;
+    private final QueueContext context;
+    private final String queueName;
     private final Listener listener;
 
     /** Set by the caller's thread, so that a call that still waits leases nothing more. */
@@ -28,10 +28,11 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
     /** Owned by: the queue's loop. */
     private int turn;
 
-    WorkerSession(String member, WorkerKind kind, Listener listener, Consumer<Consumer<HostedQueue>> onLoop) {
+    WorkerSession(QueueContext context, String queueName, String member, WorkerKind kind, Listener listener) {
         super(member, kind);
         this.listener = listener;
-        this.onLoop = onLoop;
+        this.context = context;
+        this.queueName = queueName;
     }
 
     @Override
@@ -47,7 +48,7 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
 
     private CompletableFuture<List<Acquired>> await(Demand demand) {
         CompletableFuture<List<Acquired>> answer = new CompletableFuture<>();
-        onLoop.accept(queue -> {
+        onLoop(queue -> {
             if (isClosed) {
                 answer.complete(List.of());
             } else {
@@ -59,62 +60,45 @@ final class WorkerSession extends LeaseHolder implements QueueWorker {
 
     @Override
     public void stopWaiting() {
-        onLoop.accept(queue -> queue.waiting().end(this));
+        onLoop(queue -> queue.waiting().end(this));
     }
 
     @Override
     public CompletableFuture<Settled> settle(PartitionId partition, List<Settlement> settlements) {
-        // A confirmation is final, so it must not leave while a former leader may still deliver the record.
-        return change(partition, LoadedPartition::afterFormerLeaders, (loaded, time) -> {
-            // The same broker may lead in a new epoch, and then the worker has had no cause to reclaim.
-            if (kind() == WorkerKind.NATIVE && loaded.awaitsReclaims(time) && !isClosed) {
-                List<OffsetSpan> spans = settlements.stream()
-                        .map(one -> new OffsetSpan(one.first(), one.last()))
-                        .toList();
-                loaded.core.reclaim(this, spans, time);
-            }
-            return loaded.core.settle(this, settlements, time);
-        });
+        CompletableFuture<Settled> answer = new CompletableFuture<>();
+        withState(partition, answer, (loaded, time) -> loaded.settle(this, settlements, time, answer::complete));
+        return answer;
     }
 
     @Override
     public CompletableFuture<Settled> reclaim(PartitionId partition, List<OffsetSpan> offsets) {
-        return change(
-                partition,
-                (loaded, confirm) -> confirm.run(),
-                (loaded, time) ->
-                        isClosed ? new Settled(ErrorCode.NONE, "", offsets) : loaded.core.reclaim(this, offsets, time));
+        CompletableFuture<Settled> answer = new CompletableFuture<>();
+        withState(partition, answer, (loaded, time) -> loaded.reclaim(this, offsets, time, answer::complete));
+        return answer;
     }
 
-    private CompletableFuture<Settled> change(
+    /** A queue that has not started on the partition has leased nothing there. */
+    private void withState(
             PartitionId partition,
-            BiConsumer<LoadedPartition, Runnable> timing,
-            BiFunction<LoadedPartition, QueueTime, Settled> call) {
-        CompletableFuture<Settled> answer = new CompletableFuture<>();
-        onLoop.accept(queue -> queue.withState(
+            CompletableFuture<Settled> answer,
+            BiConsumer<QueuePartitionRuntime, QueueTime> work) {
+        onLoop(queue -> queue.withState(
                 partition,
                 false,
-                (loaded, time) -> {
-                    Settled settled = call.apply(loaded, time);
-                    if (settled.error() != ErrorCode.NONE) {
-                        answer.complete(settled);
-                    } else {
-                        loaded.writer.whenStored((code, message) -> timing.accept(
-                                loaded,
-                                () -> answer.complete(
-                                        code == ErrorCode.NONE ? settled : Settled.refused(code, message))));
-                    }
-                },
+                work,
                 why -> answer.complete(Settled.refused(
                         why.code() == ErrorCode.NONE ? ErrorCode.LEASE_LOST : why.code(), why.message()))));
-        return answer;
+    }
+
+    private void onLoop(Consumer<QueueScheduler> work) {
+        QueueScheduler.execute(context, queueName, work);
     }
 
     @Override
     public CompletableFuture<Void> close() {
         isClosed = true;
         CompletableFuture<Void> done = new CompletableFuture<>();
-        onLoop.accept(queue -> {
+        onLoop(queue -> {
             queue.waiting().end(this);
             queue.release(this);
             done.complete(null);

@@ -5,25 +5,31 @@ import io.lograft.broker.queue.ChosenLetters;
 import io.lograft.broker.queue.DeadRecord;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LettersTaken;
+import io.lograft.broker.queue.OffsetSpan;
 import io.lograft.broker.queue.QueuePartition;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.queue.Settled;
+import io.lograft.broker.queue.Settlement;
+import io.lograft.broker.queue.WorkerKind;
 import io.lograft.broker.queue.store.LetterPositions;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A {@link QueuePartition} with the parts that carry out its decisions.
+ * The shell of a {@link QueuePartition}: reads the log for it, and stores its changes and dead letters. It exists while the
+ * state is in memory.
  *
  * <p>Owned by: the queue's loop.
  */
-final class LoadedPartition {
+final class QueuePartitionRuntime {
     /** How long a new leader leases nothing, so that workers can reclaim what they hold. */
     private static final long RECLAIM_MS = 1_000;
 
@@ -45,22 +51,17 @@ final class LoadedPartition {
     private int countedRecords;
 
     /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
-    LoadedPartition(
-            Leadership leadership,
-            StateLoading.Loaded loaded,
-            QueuePolicy policy,
-            Runnable wake,
-            Consumer<String> fenced) {
-        partition = leadership.partition;
-        loop = leadership.loop;
-        memory = leadership.context.memory();
-        log = new CachedLog(leadership.context, leadership.partition, leadership.epoch, leadership.loop, wake);
+    QueuePartitionRuntime(LeaderTerm term, StateLoading.Loaded loaded, QueuePolicy policy, Runnable wake) {
+        partition = term.partition;
+        loop = term.loop;
+        memory = term.context.memory();
+        log = new CachedLog(term.context, term.partition, term.epoch, term.loop, wake);
         core = new QueuePartition(log, policy, loaded.head(), loaded.pages());
         core.cutAt(loaded.cutOffset());
         core.loadRedriven(LetterPositions.progress(loaded.stored().getRedrivenList()));
-        writer = new StateWriter(leadership, core, loaded.stored(), wake, fenced);
-        deadLetters = new DeadLetterWriter(leadership, core, loaded.stored().getIncarnation(), wake);
-        formerLeasesEndMs = loaded.isTakenOver() ? leadership.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
+        writer = new StateWriter(term, core, loaded.stored(), wake);
+        deadLetters = new DeadLetterWriter(term, core, loaded.stored().getIncarnation(), wake);
+        formerLeasesEndMs = loaded.isTakenOver() ? term.loop.clock().nowMs() + policy.leaseMs() : Long.MIN_VALUE;
         formerProofEndMs = loop.clock().nowMs() + (loaded.isTakenOver() ? StateWriter.PROOF_MS : 0);
         leasesFromMs = formerProofEndMs;
     }
@@ -74,8 +75,38 @@ final class LoadedPartition {
         return time.nowMs() < leasesFromMs;
     }
 
+    /** Applies a worker's settlements, and answers once they are stored. */
+    void settle(WorkerSession worker, List<Settlement> settlements, QueueTime time, Consumer<Settled> answer) {
+        // The same broker may lead in a new epoch, and then the worker has had no cause to reclaim.
+        if (worker.kind() == WorkerKind.NATIVE && awaitsReclaims(time) && !worker.isClosed()) {
+            List<OffsetSpan> spans = settlements.stream()
+                    .map(one -> new OffsetSpan(one.first(), one.last()))
+                    .toList();
+            core.reclaim(worker, spans, time);
+        }
+        Settled settled = core.settle(worker, settlements, time);
+        // A confirmation is final, so it must not leave while a former leader may still deliver the record.
+        answerAfterWrite(settled, this::afterFormerLeaders, answer);
+    }
+
+    /** See {@link QueuePartition#reclaim}. A worker that has left gets no lease. */
+    void reclaim(WorkerSession worker, List<OffsetSpan> offsets, QueueTime time, Consumer<Settled> answer) {
+        Settled settled =
+                worker.isClosed() ? new Settled(ErrorCode.NONE, "", offsets) : core.reclaim(worker, offsets, time);
+        answerAfterWrite(settled, Runnable::run, answer);
+    }
+
+    private void answerAfterWrite(Settled settled, Executor timing, Consumer<Settled> answer) {
+        if (settled.error() != ErrorCode.NONE) {
+            answer.accept(settled);
+        } else {
+            writer.whenStored((code, message) -> timing.execute(
+                    () -> answer.accept(code == ErrorCode.NONE ? settled : Settled.refused(code, message))));
+        }
+    }
+
     /** Runs the step once no former leader can lease any more, also if this leadership ends before. */
-    void afterFormerLeaders(Runnable step) {
+    private void afterFormerLeaders(Runnable step) {
         long inMs = formerProofEndMs - loop.clock().nowMs();
         if (inMs > 0) {
             loop.schedule(inMs, step);

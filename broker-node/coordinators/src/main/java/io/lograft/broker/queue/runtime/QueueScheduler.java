@@ -18,33 +18,43 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * One queue on this broker: the partitions that it leads, and the workers that wait for them. Whatever happens asks for a
- * round, and one round follows all events of a turn of the loop, so that a busy queue batches its writes.
+ * Runs the rounds of one queue on this broker, over the partitions that it leads and the workers that wait for them. It
+ * exists only while there are any. Whatever happens asks for a round, and one round follows all events of a turn of
+ * the loop, so that a busy queue batches its writes.
  *
- * <p>Owned by: the queue's loop, but for {@link #wake}.
+ * <p>Owned by: the queue's loop, but for {@link #execute} and {@link #wake}.
  */
-final class HostedQueue {
+final class QueueScheduler {
     /** Also bounds how late a jump of the wall clock is noticed. */
     private static final long ROUND_MS_MAX = 1_000;
 
     private final QueueContext context;
     private final String name;
     private final EventLoop loop;
-    private final Consumer<HostedQueue> unused;
-    private final Map<PartitionId, LedPartition> partitions = new LinkedHashMap<>();
+    private final Map<PartitionId, LeaderTerm> partitions = new LinkedHashMap<>();
     private final WaitingWorkers waiting;
     private final AtomicBoolean isRoundAsked = new AtomicBoolean();
     private long policyIndex = Long.MIN_VALUE;
     private QueuePolicy policy;
     private long timerDueMs = Long.MAX_VALUE;
 
-    /** {@code unused} is told when it has neither partitions nor workers that wait. */
-    HostedQueue(QueueContext context, String name, EventLoop loop, Consumer<HostedQueue> unused) {
+    private QueueScheduler(QueueContext context, String name) {
         this.context = context;
         this.name = name;
-        this.loop = loop;
-        this.unused = unused;
+        this.loop = context.loopOf(name);
         this.waiting = new WaitingWorkers(this, loop);
+    }
+
+    /** Runs work with the scheduler of this queue, on its loop. Any thread. */
+    static void execute(QueueContext context, String name, Consumer<QueueScheduler> work) {
+        context.loopOf(name).execute(() -> work.accept(of(context, name)));
+    }
+
+    /** On the queue's loop. A round follows whatever the caller does with it. */
+    static QueueScheduler of(QueueContext context, String name) {
+        QueueScheduler queue = context.schedulers().computeIfAbsent(name, absent -> new QueueScheduler(context, name));
+        queue.wake();
+        return queue;
     }
 
     String name() {
@@ -69,8 +79,8 @@ final class HostedQueue {
     }
 
     /** The partition, if this broker leads it; otherwise tells why not. */
-    Optional<LedPartition> find(PartitionId id, Consumer<LedPartition.Refusal> refused) {
-        LedPartition known = partitions.get(id);
+    Optional<LeaderTerm> find(PartitionId id, Consumer<LeaderTerm.Refusal> refused) {
+        LeaderTerm known = partitions.get(id);
         if (known != null && !known.isOver()) {
             return Optional.of(known);
         }
@@ -80,21 +90,20 @@ final class HostedQueue {
         if (view == null || !view.isLeader()) {
             Leaderships.Absence absence =
                     context.local().intakes().leaderships().absence(id);
-            refused.accept(new LedPartition.Refusal(absence.code(), absence.message()));
+            refused.accept(new LeaderTerm.Refusal(absence.code(), absence.message()));
             return Optional.empty();
         }
-        LedPartition made =
-                new LedPartition(new Leadership(context, name, replica, view.leaderEpoch(), loop), this::wake);
+        LeaderTerm made = new LeaderTerm(context, name, replica, view.leaderEpoch(), this::wake);
         partitions.put(id, made);
         return Optional.of(made);
     }
 
-    /** Runs work on the partition's state once that is loaded. See {@link LedPartition#whenLoaded}. */
+    /** Runs work on the partition's state once that is loaded. See {@link LeaderTerm#whenLoaded}. */
     void withState(
             PartitionId id,
             boolean starts,
-            BiConsumer<LoadedPartition, QueueTime> work,
-            Consumer<LedPartition.Refusal> refused) {
+            BiConsumer<QueuePartitionRuntime, QueueTime> work,
+            Consumer<LeaderTerm.Refusal> refused) {
         find(id, refused).ifPresent(partition -> {
             partition.use(starts, time());
             partition.whenLoaded(
@@ -121,7 +130,7 @@ final class HostedQueue {
 
     /** Drops what is loaded of a partition, as its stored state is replaced. */
     void drop(PartitionId id) {
-        LedPartition known = partitions.remove(id);
+        LeaderTerm known = partitions.remove(id);
         if (known != null && !known.isOver()) {
             known.end(ErrorCode.NOT_LEADER, "it was reset or deleted");
         }
@@ -145,10 +154,10 @@ final class HostedQueue {
     private void round() {
         isRoundAsked.set(false);
         QueueTime time = time();
-        partitions.values().removeIf(LedPartition::isOver);
+        partitions.values().removeIf(LeaderTerm::isOver);
         partitions.values().forEach(partition -> partition.current().ifPresent(loaded -> loaded.tick(policy(), time)));
         long nextInMs = Math.min(ROUND_MS_MAX, waiting.serve(time));
-        for (LedPartition partition : partitions.values()) {
+        for (LeaderTerm partition : partitions.values()) {
             if (partition.current().isPresent()) {
                 nextInMs = Math.min(nextInMs, partition.current().get().flush(policy(), time));
                 partition.unloadIfIdle(time);
@@ -157,7 +166,7 @@ final class HostedQueue {
             }
         }
         if (partitions.isEmpty() && waiting.isEmpty()) {
-            unused.accept(this);
+            context.schedulers().remove(name, this);
         } else if (time.nowMs() + nextInMs < timerDueMs) {
             long dueMs = time.nowMs() + nextInMs;
             timerDueMs = dueMs;

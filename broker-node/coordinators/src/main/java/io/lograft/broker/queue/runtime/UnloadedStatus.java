@@ -12,10 +12,10 @@ import io.lograft.broker.replica.runtime.ReadView;
  * @param highWatermark of the log when it was unloaded
  * @param nextDueInMs from then until its next record is due; Long.MAX_VALUE for never
  */
-record UnloadedQueue(QueueStatus last, long atMs, long highWatermark, long nextDueInMs) {
+record UnloadedStatus(QueueStatus last, long atMs, long highWatermark, long nextDueInMs) {
 
-    static UnloadedQueue of(QueuePartition core, ReadView view, QueueTime time) {
-        return new UnloadedQueue(core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
+    static UnloadedStatus of(QueuePartition core, ReadView view, QueueTime time) {
+        return new UnloadedStatus(core.status("", time), time.nowMs(), view.highWatermark(), core.nextEventInMs(time));
     }
 
     /** True if only the state can tell the age: the oldest record is deleted, or none waited and one may wait now. */

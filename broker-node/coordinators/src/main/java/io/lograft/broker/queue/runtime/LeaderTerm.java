@@ -1,0 +1,251 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueTime;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.replica.runtime.ReadView;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.AskAboutQueueRequest;
+import io.lograft.proto.v1.QueueTopicEnrolment;
+import io.lograft.proto.v1.QueueTopicValue;
+import java.nio.BufferUnderflowException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One leader epoch of a queue's partition. It loads the {@link QueuePartitionRuntime} when that is needed, and may unload
+ * it again. It ends with the epoch, or when the store fences it, and then drops all timers and awaited answers of its parts.
+ * After a failed load it refuses for a moment, and then ends, so that the next call loads again.
+ *
+ * <p>Owned by: the queue's loop.
+ */
+final class LeaderTerm {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
+    private static final long REFUSE_MS = 500;
+    private static final long UNLOAD_AFTER_MS = 300_000;
+
+    /** A smaller state stays loaded without workers, so that its metrics show the records that come. */
+    private static final int UNLOAD_RECORDS_MIN = 1_000;
+
+    /** Why the partition cannot be served. */
+    record Refusal(ErrorCode code, String message) {}
+
+    private record Deferred(Consumer<QueuePartitionRuntime> work, Consumer<Refusal> refused) {}
+
+    final QueueContext context;
+    final String queue;
+    final PartitionRuntime partition;
+    final int epoch;
+    final EventLoop loop;
+
+    private final Runnable wake;
+    private final List<Deferred> deferred = new ArrayList<>();
+    private boolean isLoading;
+    private boolean isStartWanted;
+    private boolean hasEnded;
+    private long usedAtMs;
+
+    /** Null unless it is loaded. */
+    private QueuePartitionRuntime loaded;
+
+    /** Null unless it has failed or ended. */
+    private Refusal refusal;
+
+    /** Null unless it was unloaded. */
+    private UnloadedStatus unloaded;
+
+    /** {@code wake} must take calls from any thread. */
+    LeaderTerm(QueueContext context, String queue, PartitionRuntime partition, int epoch, Runnable wake) {
+        this.context = context;
+        this.queue = queue;
+        this.partition = partition;
+        this.epoch = epoch;
+        this.loop = context.loopOf(queue);
+        this.wake = wake;
+        partition.watch(this.wake);
+    }
+
+    /** Loads it if needed. With {@code starts}, the queue starts on the partition if it has no state. */
+    void use(boolean starts, QueueTime time) {
+        usedAtMs = time.nowMs();
+        isStartWanted |= starts;
+        if (loaded == null && refusal == null && !isLoading) {
+            isLoading = true;
+            new StateLoading(this, isStartWanted).begin();
+        }
+    }
+
+    /** Loads it, unless that was done before. A reminder does not keep it from being unloaded. */
+    void remind(QueueTime time) {
+        if (loaded == null && unloaded == null) {
+            use(false, time);
+        }
+    }
+
+    Optional<QueuePartitionRuntime> current() {
+        return Optional.ofNullable(loaded);
+    }
+
+    Optional<Refusal> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    /** After {@link #use}. The refusal has the code NONE if the queue has not started here. */
+    void whenLoaded(Consumer<QueuePartitionRuntime> work, Consumer<Refusal> refused) {
+        if (loaded != null) {
+            work.accept(loaded);
+        } else if (refusal != null) {
+            refused.accept(refusal);
+        } else {
+            deferred.add(new Deferred(work, refused));
+        }
+    }
+
+    void loaded(StateLoading.Loaded state) {
+        QueuePolicy policy = context.settings().policy(image(), queue);
+        try {
+            loaded = new QueuePartitionRuntime(this, state, policy, wake);
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            failed(ErrorCode.STORAGE_ERROR, "its stored state cannot be decoded: " + malformed);
+            return;
+        }
+        isLoading = false;
+        unloaded = null;
+        LOG.info(
+                "{}: serves from offset {}, with {} open records",
+                this,
+                state.head().next(),
+                loaded.core.openCount());
+        takeDeferred().forEach(call -> call.work().accept(loaded));
+        wake.run();
+    }
+
+    /** The store has no state, and the load was not to create any. */
+    void absent() {
+        if (isStartWanted) {
+            new StateLoading(this, true).begin();
+        } else {
+            end(ErrorCode.NONE, "it has not started");
+        }
+    }
+
+    void failed(ErrorCode code, String message) {
+        LOG.debug("{} cannot be loaded: {}", this, message);
+        refuse(code, message);
+        after(REFUSE_MS, () -> end(code, message));
+    }
+
+    private void refuse(ErrorCode code, String message) {
+        refusal = new Refusal(code, this + ": " + message);
+        takeDeferred().forEach(call -> call.refused().accept(refusal));
+        wake.run();
+    }
+
+    private List<Deferred> takeDeferred() {
+        List<Deferred> calls = List.copyOf(deferred);
+        deferred.clear();
+        return calls;
+    }
+
+    /** Drops the state with its leases. */
+    void end(ErrorCode code, String message) {
+        hasEnded = true;
+        partition.unwatch(wake);
+        if (loaded != null) {
+            loaded.close(code, this + ": " + message);
+            loaded = null;
+        }
+        refuse(code, message);
+    }
+
+    /** Also ends it if the leadership has moved. */
+    boolean isOver() {
+        if (!hasEnded && !holds()) {
+            end(ErrorCode.NOT_LEADER, "the partition has another leader or leader epoch");
+        }
+        return hasEnded;
+    }
+
+    /** True while the replica is still here, and leads in this epoch. */
+    private boolean holds() {
+        ReadView view = partition.view();
+        return view.isLeader()
+                && view.leaderEpoch() == epoch
+                && context.local().intakes().partitions().find(partition.id()).orElse(null) == partition;
+    }
+
+    /** Frees the memory of a large state that no worker has asked for in a while. */
+    void unloadIfIdle(QueueTime time) {
+        if (loaded != null
+                && time.nowMs() - usedAtMs >= UNLOAD_AFTER_MS
+                && loaded.core.openCount() >= UNLOAD_RECORDS_MIN
+                && loaded.core.leasedCount() == 0
+                && loaded.isIdle()) {
+            unloaded = UnloadedStatus.of(loaded.core, partition.view(), time);
+            loaded.close(ErrorCode.NOT_LEADER, this + " is unloaded");
+            loaded = null;
+        }
+    }
+
+    void reloadIfOutdated(QueueTime time) {
+        if (unloaded != null && unloaded.isOutdated(partition.view(), time)) {
+            use(false, time);
+        }
+    }
+
+    /** For metrics. */
+    Optional<QueueMetrics.Sample> sample(QueueTime time) {
+        return current()
+                .map(state -> state.core.status("", time))
+                .or(() -> Optional.ofNullable(unloaded).map(last -> last.status(partition.view(), time)))
+                .map(status -> new QueueMetrics.Sample(queue, partition.topicPartition(), status));
+    }
+
+    // ---- for the parts that work for it
+
+    ClusterImage image() {
+        return context.image().get();
+    }
+
+    AskAboutQueueRequest.Builder question() {
+        return QueueMessages.about(queue, partition.id());
+    }
+
+    /** The question that makes the queue remember this partition's topic; empty if the topic is deleted. */
+    Optional<AskAboutQueueRequest> enrolment() {
+        return image().topic(partition.id().topic())
+                .map(topic -> QueueMessages.about(queue)
+                        .setEnrol(QueueTopicEnrolment.newBuilder()
+                                .setName(topic.name())
+                                .setTopic(QueueTopicValue.newBuilder()
+                                        .setTopicId(QueueMessages.bytes(topic.id()))
+                                        .setPartitionCount(topic.partitions().size())))
+                        .build());
+    }
+
+    <T> void when(CompletableFuture<T> answer, Consumer<T> step) {
+        var unused = answer.thenAccept(value -> loop.execute(() -> unlessOver(() -> step.accept(value))));
+    }
+
+    void after(long delayMs, Runnable step) {
+        loop.schedule(delayMs, () -> unlessOver(step));
+    }
+
+    private void unlessOver(Runnable step) {
+        if (!hasEnded) {
+            step.run();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "queue '" + queue + "' on " + partition.name();
+    }
+}
