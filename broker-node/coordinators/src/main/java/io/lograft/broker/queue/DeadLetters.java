@@ -2,6 +2,7 @@ package io.lograft.broker.queue;
 
 import io.lograft.record.DecodedRecord;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -20,6 +21,7 @@ final class DeadLetters {
 
     private final QueueLog log;
     private final Unfinished unfinished;
+    private final UnstoredChanges changes;
     private final Supplier<QueuePolicy> policy;
 
     /** By the number of a change, the last sequence that it gave out. */
@@ -39,9 +41,15 @@ final class DeadLetters {
 
     private long buriedChange;
 
-    DeadLetters(QueueLog log, Unfinished unfinished, Supplier<QueuePolicy> policy, QueueHead head) {
+    DeadLetters(
+            QueueLog log,
+            Unfinished unfinished,
+            UnstoredChanges changes,
+            Supplier<QueuePolicy> policy,
+            QueueHead head) {
         this.log = log;
         this.unfinished = unfinished;
+        this.changes = changes;
         this.policy = policy;
         this.lastSequence = head.lastSequence();
         this.lastStoredSequence = lastSequence;
@@ -56,33 +64,33 @@ final class DeadLetters {
         } else if (record.offset < log.startOffset()) {
             unfinished.expire(record);
         } else {
-            number(record);
+            record.sequence = nextSequence(record);
             unfinished.giveBack(record);
         }
     }
 
-    private void number(OpenRecord record) {
-        record.sequence = ++lastSequence;
-        unstored.put(unfinished.changes.current(), lastSequence);
-        unfinished.changes.settled(record.offset);
+    private long nextSequence(OpenRecord record) {
+        unstored.put(changes.current(), ++lastSequence);
+        unfinished.noteChanged(record);
+        return lastSequence;
     }
 
     private void bury(OpenRecord record) {
-        unfinished.deadCount++;
-        buriedChange = unfinished.changes.current();
-        unfinished.finish(record);
+        buriedChange = changes.current();
+        unfinished.bury(record);
     }
 
     void noteStored() {
-        while (!unstored.isEmpty() && unfinished.changes.isStored(unstored.firstKey())) {
+        while (!unstored.isEmpty() && changes.isStored(unstored.firstKey())) {
             lastStoredSequence = unstored.pollFirstEntry().getValue();
         }
     }
 
     /** The next letters to write: consecutive sequences, of records in one batch. */
     List<DeadLetter> next(int countMax) {
-        while (!unfinished.dying.isEmpty() && unfinished.dying.firstKey() <= lastStoredSequence) {
-            OpenRecord first = unfinished.dying.firstEntry().getValue();
+        Collection<OpenRecord> stored = unfinished.dyingUpTo(lastStoredSequence);
+        while (!stored.isEmpty()) {
+            OpenRecord first = stored.iterator().next();
             if (policy.get().deadLetterTopic().isEmpty()) {
                 bury(first);
                 continue;
@@ -102,8 +110,7 @@ final class DeadLetters {
 
     private List<DeadLetter> lettersFrom(long sequence, QueueBatch batch, int countMax) {
         List<OpenRecord> chosen = new ArrayList<>();
-        for (OpenRecord record :
-                unfinished.dying.headMap(lastStoredSequence, true).values()) {
+        for (OpenRecord record : unfinished.dyingUpTo(lastStoredSequence)) {
             if (chosen.size() == countMax
                     || record.sequence != sequence + chosen.size()
                     || !batch.contains(record.offset)) {
@@ -136,14 +143,14 @@ final class DeadLetters {
         boolean exists = partition >= 0 && partition < partitionCount;
         if (partition != wanted && (!exists || letters.getFirst().sequence() > lastSentSequence)) {
             // A later leader would repeat the letters whose end is not stored, and must find their partition.
-            if (!unfinished.changes.isStored(buriedChange)) {
+            if (!changes.isStored(buriedChange)) {
                 return OptionalInt.empty();
             }
             partition = wanted;
-            chosenChange = unfinished.changes.current();
-            unfinished.changes.await();
+            chosenChange = changes.current();
+            changes.await();
         }
-        if (!unfinished.changes.isStored(chosenChange)) {
+        if (!changes.isStored(chosenChange)) {
             return OptionalInt.empty();
         }
         lastSentSequence = Math.max(lastSentSequence, letters.getLast().sequence());
@@ -151,15 +158,14 @@ final class DeadLetters {
     }
 
     void written(long lastWritten) {
-        List.copyOf(unfinished.dying.headMap(lastWritten, true).values()).forEach(this::bury);
+        List.copyOf(unfinished.dyingUpTo(lastWritten)).forEach(this::bury);
     }
 
     /** Gives a new sequence to a letter whose own the topic has passed without it. */
     void renumber(long sequence) {
-        OpenRecord record = unfinished.dying.remove(sequence);
+        OpenRecord record = unfinished.dyingWith(sequence);
         if (record != null) {
-            number(record);
-            unfinished.dying.put(record.sequence, record);
+            unfinished.renumber(record, nextSequence(record));
         }
     }
 }

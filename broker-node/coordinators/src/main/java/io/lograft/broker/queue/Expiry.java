@@ -6,11 +6,13 @@ package io.lograft.broker.queue;
  */
 final class Expiry {
     private final Unfinished unfinished;
+    private final UnstoredChanges changes;
     private final LogScan scan;
     private long doneBelow;
 
-    Expiry(Unfinished unfinished, LogScan scan) {
+    Expiry(Unfinished unfinished, UnstoredChanges changes, LogScan scan) {
         this.unfinished = unfinished;
+        this.changes = changes;
         this.scan = scan;
     }
 
@@ -19,28 +21,28 @@ final class Expiry {
         if (logStartOffset <= doneBelow) {
             return true;
         }
-        OpenRecords records = unfinished.records;
+        RecordIndex records = unfinished.records();
         for (OpenRecord record = records.from(0);
                 record != null && record.offset < logStartOffset;
                 record = records.from(record.offset + 1)) {
-            if (record.state != OpenRecord.State.LEASED) {
+            if (record.state() != OpenRecord.State.LEASED) {
                 unfinished.expire(record);
             }
         }
         if (scan.next < logStartOffset) {
-            unfinished.expiredCount += logStartOffset - scan.next;
+            unfinished.countExpired(logStartOffset - scan.next);
             scan.next = logStartOffset;
             scan.lastEpoch = -1;
-            unfinished.changes.await();
+            changes.await();
         }
-        for (KeyLane lane = unfinished.lanes.furthestBehind();
+        for (KeyLane lane = unfinished.lanes().furthestBehind();
                 lane != null && lane.searchFrom < logStartOffset;
-                lane = unfinished.lanes.furthestBehind()) {
-            if (unfinished.changes.isFull()) {
+                lane = unfinished.lanes().furthestBehind()) {
+            if (changes.isFull()) {
                 return false;
             }
             lane.isCut = true;
-            unfinished.changes.scanned(lane.behindFrom);
+            changes.scanned(lane.behindFrom);
             scan.searched(lane, logStartOffset);
         }
         doneBelow = logStartOffset;

@@ -32,7 +32,7 @@ final class Explanation {
     }
 
     QueueStatus status(String obstacle, long wallMs) {
-        OpenRecords records = unfinished.records;
+        RecordIndex records = unfinished.records();
         long dueDelays = dueCount(OpenRecord.State.DELAYED, wallMs);
         long duePauses = dueCount(OpenRecord.State.PAUSED, wallMs);
         long endOffset = Math.max(scan.next, log.endOffset());
@@ -43,45 +43,41 @@ final class Explanation {
                 records.count(OpenRecord.State.LEASED),
                 records.count(OpenRecord.State.PAUSED) - duePauses,
                 records.count(OpenRecord.State.DELAYED) - dueDelays,
-                records.count(OpenRecord.State.QUEUED) + unfinished.lanes.behindRecordCount(),
+                records.count(OpenRecord.State.QUEUED) + unfinished.lanes().behindRecordCount(),
                 records.count(OpenRecord.State.DYING),
-                unfinished.deadCount,
-                unfinished.expiredCount,
+                unfinished.deadCount(),
+                unfinished.expiredCount(),
                 Math.max(0, wallMs - oldestSinceMs(wallMs)),
                 obstacle,
                 scan.unreadableDelays);
     }
 
     private long dueCount(OpenRecord.State state, long wallMs) {
-        return unfinished
-                .timetable
-                .due(wallMs)
-                .filter(record -> record.state == state)
-                .count();
+        return unfinished.due(wallMs).filter(record -> record.state() == state).count();
     }
 
     private long startOffset() {
-        OpenRecord first = unfinished.records.from(0);
-        KeyLane behind = unfinished.lanes.furthestBehind();
+        OpenRecord first = unfinished.records().from(0);
+        KeyLane behind = unfinished.lanes().furthestBehind();
         return Math.min(first == null ? scan.next : first.offset, behind == null ? scan.next : behind.searchFrom);
     }
 
     /** A delayed record is as old as its due time, and any other as its batch. */
     private long oldestSinceMs(long wallMs) {
-        OpenRecord first = unfinished.records.from(0);
-        while (first != null && first.state == OpenRecord.State.DELAYED) {
-            first = unfinished.records.from(first.offset + 1);
+        OpenRecord first = unfinished.records().from(0);
+        while (first != null && first.state() == OpenRecord.State.DELAYED) {
+            first = unfinished.records().from(first.offset + 1);
         }
         long firstSinceMs = first != null && first.attempts == 0 && first.dueMs != 0
                 ? first.dueMs
                 : log.timestampAt(first == null ? scan.next : first.offset);
-        return Math.min(firstSinceMs < 0 ? wallMs : firstSinceMs, unfinished.timetable.nextDueMs());
+        return Math.min(firstSinceMs < 0 ? wallMs : firstSinceMs, unfinished.nextDueMs());
     }
 
     List<Holdup> holdups(Predicate<OpenRecord> isAsked, QueueTime time) {
         PriorityQueue<Candidate> worst = new PriorityQueue<>(Candidate.LEAST_FIRST);
         Set<KeyLane> seen = new HashSet<>();
-        unfinished.records.forEach(record -> {
+        unfinished.records().forEach(record -> {
             long behind = record.lane == null ? 0 : record.lane.unfinishedCount() - 1;
             if (isAsked.test(record) && (behind == 0 || seen.add(record.lane))) {
                 worst.add(new Candidate(record, behind));
@@ -97,7 +93,7 @@ final class Explanation {
     }
 
     private Holdup holdup(OpenRecord record, long behind, QueueTime time) {
-        Holdup.Cause cause = switch (record.state) {
+        Holdup.Cause cause = switch (record.state()) {
             case LEASED -> Holdup.Cause.LEASED;
             case DYING -> Holdup.Cause.DYING;
             case PAUSED -> record.dueMs > time.wallMs() ? Holdup.Cause.WAITING : Holdup.Cause.READY;

@@ -55,7 +55,7 @@ final class KeyLane {
         OpenRecord first = pending.peek();
         boolean isNext = first != null
                 && first.offset < searchFrom
-                && (first.state == OpenRecord.State.QUEUED || first.state == OpenRecord.State.READY);
+                && (first.state() == OpenRecord.State.QUEUED || first.state() == OpenRecord.State.READY);
         return isNext ? first : null;
     }
 

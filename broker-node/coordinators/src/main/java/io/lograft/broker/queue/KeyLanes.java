@@ -56,7 +56,7 @@ final class KeyLanes {
     void advance(KeyLane lane) {
         boolean isFree = lane.leasedCount == 0 && changes.isStored(lane.heldUntilChange);
         OpenRecord next = isFree ? lane.next() : null;
-        if (lane.offered != null && lane.offered != next && lane.offered.state == OpenRecord.State.READY) {
+        if (lane.offered != null && lane.offered != next && lane.offered.state() == OpenRecord.State.READY) {
             records.move(lane.offered, OpenRecord.State.QUEUED);
         }
         lane.offered = next;

@@ -10,6 +10,7 @@ final class LogScan {
 
     private final QueueLog log;
     private final Unfinished unfinished;
+    private final UnstoredChanges changes;
     private final KeyLanes lanes;
 
     /** Every record below is finished, open, or counted with its key. */
@@ -27,10 +28,11 @@ final class LogScan {
     /** Open records from here on may lack the hash of their key. */
     private long keysKnownBelow;
 
-    LogScan(QueueLog log, Unfinished unfinished, QueueHead head) {
+    LogScan(QueueLog log, Unfinished unfinished, UnstoredChanges changes, QueueHead head) {
         this.log = log;
         this.unfinished = unfinished;
-        this.lanes = unfinished.lanes;
+        this.changes = changes;
+        this.lanes = unfinished.lanes();
         this.next = head.next();
         this.lastEpoch = head.lastEpoch();
         this.rules = head.rules();
@@ -49,7 +51,7 @@ final class LogScan {
         if (!wanted.equals(rules) && lanes.behindKeyCount() == 0) {
             rules = wanted;
             log.isolate(rules.isolation());
-            unfinished.changes.headChanged();
+            changes.headChanged();
             keysKnownBelow = 0;
         }
         if (!rules.isOrdered() && unfinished.isOrdered()) {
@@ -61,7 +63,7 @@ final class LogScan {
     }
 
     private boolean readKeys() {
-        OpenRecords records = unfinished.records;
+        RecordIndex records = unfinished.records();
         for (OpenRecord record = records.from(keysKnownBelow);
                 record != null;
                 record = records.from(record.offset + 1)) {
@@ -97,11 +99,11 @@ final class LogScan {
     }
 
     private boolean mayOpen() {
-        return !isAtLimit() && !unfinished.changes.isFull();
+        return !isAtLimit() && !changes.isFull();
     }
 
     private void scan(QueueBatch batch, long wallMs) {
-        unfinished.changes.headChanged();
+        changes.headChanged();
         lastEpoch = batch.header().leaderEpoch();
         for (int index = batch.indexFrom(next); index < batch.count(); index++) {
             long offset = batch.offset(index);
@@ -138,7 +140,7 @@ final class LogScan {
      */
     boolean refill(long wallMs) {
         KeyLane leading = lanes.hungriest();
-        if (leading == null || unfinished.changes.isFull()) {
+        if (leading == null || changes.isFull()) {
             return false;
         }
         long from = leading.searchFrom;
@@ -203,7 +205,7 @@ final class LogScan {
             return;
         }
         // Records that were counted and not found are gone: compacted, which is as good as done, or deleted.
-        unfinished.expiredCount += lane.isCut ? lane.behindCount : 0;
+        unfinished.countExpired(lane.isCut ? lane.behindCount : 0);
         lane.isCut = false;
         lanes.count(lane, -lane.behindCount);
         lanes.place(lane, KeyLane.NOT_BEHIND, KeyLane.NOT_BEHIND);

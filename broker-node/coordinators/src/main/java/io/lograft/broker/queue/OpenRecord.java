@@ -1,38 +1,47 @@
 package io.lograft.broker.queue;
 
+import io.lograft.broker.invariant.Check;
 import java.util.Comparator;
 
 /**
  * A record that was scanned and is not finished. Its payload stays in the log.
- *
- * <table>
- *   <caption>States</caption>
- *   <tr><td>DELAYED</td><td>to QUEUED or READY when it is due</td></tr>
- *   <tr><td>QUEUED</td><td>to READY when it is the first of a free key</td></tr>
- *   <tr><td>READY</td><td>to LEASED</td></tr>
- *   <tr><td>LEASED</td><td>to DONE, PAUSED, DYING, or back</td></tr>
- *   <tr><td>PAUSED</td><td>to QUEUED or READY when it is due; it keeps its key meanwhile</td></tr>
- *   <tr><td>DYING</td><td>to DONE when its dead letter is written</td></tr>
- * </table>
  */
 final class OpenRecord {
     static final Comparator<OpenRecord> BY_OFFSET = (one, other) -> Long.compare(one.offset, other.offset);
 
     enum State {
+        /** Waits for the time in its header, and does not hold up its key. */
         DELAYED,
+        /** Waits for an earlier record of its key. */
         QUEUED,
         READY,
         LEASED,
+        /** Waits for its next attempt, and keeps its key. */
         PAUSED,
+        /** Waits until its dead letter is written. */
         DYING,
-        DONE
+        /** Finished, or not opened yet. */
+        DONE;
+
+        /** The legal transitions. Any record can be done at once, because retention or compaction may remove it. */
+        boolean mayBecome(State next) {
+            return switch (next) {
+                // A leased record that has failed pauses or dies. The others are loaded in that state.
+                case PAUSED, DYING -> this == LEASED || this == DONE;
+                // A record that was due is delayed again if the clock jumps back.
+                case DELAYED -> this == READY || this == QUEUED || this == DONE;
+                case READY, QUEUED -> this != DYING;
+                // A queued record may follow an earlier one of its key to the same worker.
+                case LEASED -> this == READY || this == QUEUED;
+                case DONE -> true;
+            };
+        }
     }
 
     final long offset;
     long keyHash;
 
-    /** Changed only by {@link OpenRecords#move}. */
-    State state = State.DONE;
+    private State state = State.DONE;
 
     /** Those that have failed. */
     short attempts;
@@ -64,5 +73,15 @@ final class OpenRecord {
     OpenRecord(long offset, long keyHash) {
         this.offset = offset;
         this.keyHash = keyHash;
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** Only for {@link OpenRecords#move}, which keeps the indexes in step. */
+    void become(State next) {
+        Check.transition(state.mayBecome(next), state, next, "a record of a queue");
+        state = next;
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The open records of a partition, by offset, with an index of the ready ones and a count for each state. */
-final class OpenRecords {
+final class OpenRecords implements RecordIndex {
     private final NavigableMap<Long, OpenPage> pages = new TreeMap<>();
     private final NavigableMap<Long, OpenPage> readyPages = new TreeMap<>();
     private final Map<OpenRecord.State, int[]> counts = new EnumMap<>(OpenRecord.State.class);
@@ -28,16 +28,18 @@ final class OpenRecords {
         return size;
     }
 
-    int count(OpenRecord.State state) {
+    @Override
+    public int count(OpenRecord.State state) {
         return counts.get(state)[0];
     }
 
     /** Changes a record's state. A record enters when it leaves DONE, and is removed when it gets there. */
     void move(OpenRecord record, OpenRecord.State to) {
-        OpenRecord.State from = record.state;
+        OpenRecord.State from = record.state();
         if (from == to) {
             return;
         }
+        record.become(to);
         if (from == OpenRecord.State.DONE) {
             add(record);
         }
@@ -49,7 +51,6 @@ final class OpenRecords {
         }
         counts.get(from)[0]--;
         counts.get(to)[0]++;
-        record.state = to;
     }
 
     private void add(OpenRecord record) {
@@ -85,25 +86,26 @@ final class OpenRecords {
         }
     }
 
-    /** Null if the page has no open record. */
-    OpenPage page(long number) {
+    @Override
+    public OpenPage page(long number) {
         if (recent == null || recent.number != number) {
             recent = pages.get(number);
         }
         return recent;
     }
 
-    /** The first open record at the offset or later, or null. */
-    OpenRecord from(long offset) {
+    @Override
+    public OpenRecord from(long offset) {
         return first(offset, pages, page -> page.open);
     }
 
-    /** The same among the ready records. */
-    OpenRecord readyFrom(long offset) {
+    @Override
+    public OpenRecord readyFrom(long offset) {
         return first(offset, readyPages, page -> page.ready);
     }
 
-    boolean isOpen(long offset) {
+    @Override
+    public boolean isOpen(long offset) {
         OpenRecord found = from(offset);
         return found != null && found.offset == offset;
     }
@@ -119,8 +121,8 @@ final class OpenRecords {
         return later == null ? null : later.getValue().at(OpenPage.next(bits.apply(later.getValue()), 0));
     }
 
-    /** Visits the records in order. The visitor may finish the record that it is given. */
-    void forEach(Consumer<OpenRecord> visitor) {
+    @Override
+    public void forEach(Consumer<OpenRecord> visitor) {
         for (OpenRecord record = from(0); record != null; record = from(record.offset + 1)) {
             visitor.accept(record);
         }

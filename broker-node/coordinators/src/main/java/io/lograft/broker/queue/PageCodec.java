@@ -20,8 +20,8 @@ final class PageCodec {
 
     /** Has no bytes if nothing in the page is unfinished. */
     static byte[] encode(long number, Unfinished unfinished) {
-        OpenPage page = unfinished.records.page(number);
-        Collection<KeyLane> behind = unfinished.lanes.behindIn(number);
+        OpenPage page = unfinished.records().page(number);
+        Collection<KeyLane> behind = unfinished.lanes().behindIn(number);
         if (page == null && behind.isEmpty()) {
             return FINISHED;
         }
@@ -79,9 +79,9 @@ final class PageCodec {
         }
         while (in.hasRemaining()) {
             long from = base + Byte.toUnsignedInt(in.get());
-            KeyLane lane = into.lanes.laneOf(in.getLong());
-            into.lanes.place(lane, from, from);
-            into.lanes.count(lane, in.getLong());
+            KeyLane lane = into.lanes().laneOf(in.getLong());
+            into.lanes().place(lane, from, from);
+            into.lanes().count(lane, in.getLong());
             lane.isCut = in.get() != 0;
         }
     }

@@ -92,7 +92,7 @@ final class Picking {
     }
 
     private OpenRecord next(long fromOffset) {
-        OpenRecord ready = keysLeft > 0 ? unfinished.records.readyFrom(fromOffset) : null;
+        OpenRecord ready = keysLeft > 0 ? unfinished.records().readyFrom(fromOffset) : null;
         boolean isFollower = !followers.isEmpty() && (ready == null || followers.peek().offset < ready.offset);
         return isFollower ? followers.poll() : ready;
     }

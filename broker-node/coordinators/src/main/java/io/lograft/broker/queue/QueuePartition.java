@@ -24,7 +24,8 @@ public final class QueuePartition {
     private static final int RECLAIM_STEPS_MAX = 256;
 
     private final QueueLog log;
-    private final Unfinished unfinished = new Unfinished();
+    private final UnstoredChanges changes = new UnstoredChanges();
+    private final Unfinished unfinished;
     private final Leases leases = new Leases();
     private final LogScan scan;
     private final Expiry expiry;
@@ -49,18 +50,17 @@ public final class QueuePartition {
     /** Takes up stored state. Throws as {@link QueueHead#decode} does. */
     public QueuePartition(QueueLog log, QueuePolicy policy, QueueHead head, SortedMap<Long, ByteBuffer> pages) {
         this.log = log;
-        scan = new LogScan(log, unfinished, head);
-        expiry = new Expiry(unfinished, scan);
-        deadLetters = new DeadLetters(log, unfinished, () -> this.policy, head);
+        unfinished = new Unfinished(changes, head.deadCount(), head.expiredCount());
+        scan = new LogScan(log, unfinished, changes, head);
+        expiry = new Expiry(unfinished, changes, scan);
+        deadLetters = new DeadLetters(log, unfinished, changes, () -> this.policy, head);
         settling = new Settling(log, unfinished, leases, deadLetters, () -> this.policy);
         explanation = new Explanation(log, unfinished, scan);
-        reopening = new Reopening(log, unfinished, scan);
+        reopening = new Reopening(log, unfinished, changes, scan);
         redriven = new RedrivenLetters(unfinished, reopening);
         configure(policy, Long.MAX_VALUE);
-        unfinished.deadCount = head.deadCount();
-        unfinished.expiredCount = head.expiredCount();
         pages.forEach((number, bytes) -> PageCodec.decode(number, bytes.duplicate(), unfinished));
-        unfinished.changes.forget();
+        changes.forget();
     }
 
     /** Sets the queue's settings, and how many open records the broker has memory for. */
@@ -77,15 +77,15 @@ public final class QueuePartition {
         }
         scan.next = offset;
         scan.lastEpoch = -1;
-        for (OpenRecord record = unfinished.records.from(offset);
+        for (OpenRecord record = unfinished.records().from(offset);
                 record != null;
-                record = unfinished.records.from(offset)) {
+                record = unfinished.records().from(offset)) {
             // Only the same write as the head's keeps a later leader from finding them open above the scan.
-            unfinished.changes.scanned(record.offset);
+            changes.scanned(record.offset);
             unfinished.finish(record);
         }
-        unfinished.lanes.searching(offset, KeyLane.NOT_BEHIND).forEach(lane -> scan.searched(lane, offset));
-        unfinished.changes.await();
+        unfinished.lanes().searching(offset, KeyLane.NOT_BEHIND).forEach(lane -> scan.searched(lane, offset));
+        changes.await();
     }
 
     /** Ends the leases whose time is up, and returns their offsets by holder. Counts what retention has deleted. */
@@ -110,7 +110,7 @@ public final class QueuePartition {
     /** In how many milliseconds a lease ends or a record becomes due; Long.MAX_VALUE for never. */
     public long nextEventInMs(QueueTime time) {
         long leaseEndMs = leases.nextEndMs();
-        long dueMs = unfinished.timetable.nextDueMs();
+        long dueMs = unfinished.nextDueMs();
         return Math.min(
                 leaseEndMs == Long.MAX_VALUE ? leaseEndMs : leaseEndMs - time.nowMs(),
                 dueMs == Long.MAX_VALUE || dueMs <= time.wallMs() ? Long.MAX_VALUE : dueMs - time.wallMs());
@@ -157,7 +157,7 @@ public final class QueuePartition {
     }
 
     public int leasedCount() {
-        return unfinished.records.count(OpenRecord.State.LEASED);
+        return unfinished.records().count(OpenRecord.State.LEASED);
     }
 
     /** Returns false while nothing may be leased. */
@@ -175,7 +175,7 @@ public final class QueuePartition {
         if (turn != 0) {
             isCutShort |= scan.scan(wanted, wallMs);
         }
-        isCutShort |= unfinished.readyCount() < wanted && unfinished.timetable.nextDueMs() <= wallMs;
+        isCutShort |= unfinished.readyCount() < wanted && unfinished.nextDueMs() <= wallMs;
         return true;
     }
 
@@ -183,7 +183,7 @@ public final class QueuePartition {
     public Settled settle(LeaseHolder holder, List<Settlement> settlements, QueueTime time) {
         int before = leasedCount();
         Settled settled = settling.settle(holder, settlements, time);
-        unstoredCount += unfinished.changes.isUrgent() ? before - leasedCount() : 0;
+        unstoredCount += changes.isUrgent() ? before - leasedCount() : 0;
         return settled;
     }
 
@@ -212,14 +212,14 @@ public final class QueuePartition {
     }
 
     private boolean reclaim(OpenRecord record, Leases.Lease lease, long wallMs) {
-        boolean waits = record.state == OpenRecord.State.PAUSED || record.state == OpenRecord.State.DELAYED;
+        boolean waits = record.state() == OpenRecord.State.PAUSED || record.state() == OpenRecord.State.DELAYED;
         if (waits && record.dueMs <= wallMs) {
             unfinished.wake(record);
         }
         KeyLane lane = record.lane;
         boolean followsOwn =
                 lane != null && lane.leasedCount > 0 && lease.holder.equals(lane.holder) && lane.next() == record;
-        if ((record.state == OpenRecord.State.READY || followsOwn) && leasedCount() < policy.leasesMax()) {
+        if ((record.state() == OpenRecord.State.READY || followsOwn) && leasedCount() < policy.leasesMax()) {
             unfinished.lease(record, lease.holder);
         } else if (!Settling.isHeld(record, lease.holder)) {
             return false;
@@ -237,43 +237,43 @@ public final class QueuePartition {
 
     /** The number of a change after which everything that was settled so far is stored. */
     public long awaitedChange() {
-        return unfinished.changes.awaited();
+        return changes.awaited();
     }
 
     public boolean isStored(long change) {
-        return unfinished.changes.isStored(change);
+        return changes.isStored(change);
     }
 
     /** True if an answer, a key or the scan waits for a write. */
     public boolean isWriteUrgent() {
-        return unfinished.changes.isUrgent();
+        return changes.isUrgent();
     }
 
     /** True if a write would save a later leader some scanning. */
     public boolean hasChanges() {
-        return !unfinished.changes.isEmpty();
+        return !changes.isEmpty();
     }
 
     /** Takes the next write. There is one at a time, and it is repeated unchanged until it is {@link #stored}. */
     public StateWrite beginWrite() {
         SortedMap<Long, byte[]> pages = new TreeMap<>();
-        long change = unfinished.changes.take(page -> PageCodec.encode(page, unfinished), WRITE_BYTES, pages);
+        long change = changes.take(page -> PageCodec.encode(page, unfinished), WRITE_BYTES, pages);
         writingCount = unstoredCount;
         QueueHead head = new QueueHead(
                 scan.next,
                 scan.lastEpoch,
                 scan.rules,
                 deadLetters.lastSequence,
-                unfinished.deadCount,
-                unfinished.expiredCount,
+                unfinished.deadCount(),
+                unfinished.expiredCount(),
                 deadLetters.partition);
         return new StateWrite(head, pages, redriven.places(), change);
     }
 
     public void stored(StateWrite write) {
-        unfinished.changes.confirm(write.change());
-        unstoredCount = unfinished.changes.isUrgent() ? unstoredCount - writingCount : 0;
-        unfinished.lanes.freeStored();
+        changes.confirm(write.change());
+        unstoredCount = changes.isUrgent() ? unstoredCount - writingCount : 0;
+        unfinished.lanes().freeStored();
         deadLetters.noteStored();
     }
 
@@ -384,13 +384,12 @@ public final class QueuePartition {
 
     private long endPauses(Predicate<OpenRecord> isAsked) {
         List<OpenRecord> paused = unfinished
-                .timetable
                 .due(Long.MAX_VALUE)
-                .filter(record -> record.state == OpenRecord.State.PAUSED && isAsked.test(record))
+                .filter(record -> record.state() == OpenRecord.State.PAUSED && isAsked.test(record))
                 .toList();
         for (OpenRecord record : paused) {
             unfinished.wake(record);
-            unfinished.changes.settled(record.offset);
+            unfinished.noteChanged(record);
         }
         return paused.size();
     }

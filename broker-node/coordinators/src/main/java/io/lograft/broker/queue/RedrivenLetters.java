@@ -68,7 +68,7 @@ final class RedrivenLetters {
                 .toList();
         // A letter can be read before its record is finished. Skipping it as unfinished would use it up.
         Set<Long> offsets = records.stream().map(DeadRecord::offset).collect(Collectors.toSet());
-        if (unfinished.dying.values().stream().anyMatch(record -> offsets.contains(record.offset))) {
+        if (unfinished.dyingUpTo(Long.MAX_VALUE).stream().anyMatch(record -> offsets.contains(record.offset))) {
             return Optional.empty();
         }
         long offered = reopening.reopen(records, (record, batch) -> record.isIn(batch, origin), wallMs);

@@ -19,14 +19,16 @@ final class Reopening {
 
     private final QueueLog log;
     private final Unfinished unfinished;
+    private final UnstoredChanges changes;
     private final LogScan scan;
 
     /** Of the last attempt, if it has failed. */
     private final Map<DeadRecord, Sighting> sightings = new HashMap<>();
 
-    Reopening(QueueLog log, Unfinished unfinished, LogScan scan) {
+    Reopening(QueueLog log, Unfinished unfinished, UnstoredChanges changes, LogScan scan) {
         this.log = log;
         this.unfinished = unfinished;
+        this.changes = changes;
         this.scan = scan;
     }
 
@@ -44,11 +46,11 @@ final class Reopening {
                 .distinct()
                 .filter(record -> record.offset() >= log.startOffset()
                         && record.offset() < scan.next
-                        && !unfinished.records.isOpen(record.offset()))
+                        && !unfinished.records().isOpen(record.offset()))
                 .toList();
         sightings.keySet().retainAll(new HashSet<>(finished));
         finished.stream().filter(record -> !sightings.containsKey(record)).forEach(record -> look(record, isMeant));
-        if (sightings.size() < finished.size() || (!finished.isEmpty() && unfinished.changes.isFull())) {
+        if (sightings.size() < finished.size() || (!finished.isEmpty() && changes.isFull())) {
             return -1;
         }
         SortedMap<Long, Long> keyHashes = new TreeMap<>();
@@ -59,7 +61,7 @@ final class Reopening {
         });
         sightings.clear();
         keyHashes.forEach((offset, keyHash) -> unfinished.open(offset, keyHash, 0, wallMs));
-        unfinished.changes.await();
+        changes.await();
         return keyHashes.size();
     }
 
@@ -76,7 +78,7 @@ final class Reopening {
 
     /** A refill would open such a record a second time. */
     private boolean isAwaitedByRefill(long offset, Sighting record) {
-        KeyLane lane = unfinished.lanes.find(record.keyHash());
+        KeyLane lane = unfinished.lanes().find(record.keyHash());
         return lane != null && offset >= lane.behindFrom && !(scan.rules.hasDelays() && record.isDelayed());
     }
 }

@@ -58,9 +58,9 @@ final class Settling {
         UnaryOperator<Leases.Lease> renewed = lease -> renewals.computeIfAbsent(
                 lease, earlier -> leases.renewal(earlier, holder, policy.get().leaseMs(), time));
         for (Settlement settlement : settlements) {
-            for (OpenRecord record = unfinished.records.from(settlement.first());
+            for (OpenRecord record = unfinished.records().from(settlement.first());
                     record != null && record.offset <= settlement.last();
-                    record = unfinished.records.from(record.offset + 1)) {
+                    record = unfinished.records().from(record.offset + 1)) {
                 if (isHeld(record, holder)) {
                     apply(settlement, record, renewed, time.wallMs());
                 }
@@ -86,9 +86,9 @@ final class Settling {
     /** Shows the open records of a span to a test, and adds all other offsets of the span, and those that fail it. */
     void visit(OffsetSpan span, Predicate<OpenRecord> test, List<OffsetSpan> failed) {
         long unseen = span.first();
-        for (OpenRecord record = unfinished.records.from(span.first());
+        for (OpenRecord record = unfinished.records().from(span.first());
                 record != null && record.offset <= span.last();
-                record = unfinished.records.from(record.offset + 1)) {
+                record = unfinished.records().from(record.offset + 1)) {
             if (test.test(record)) {
                 if (unseen < record.offset) {
                     OffsetSpan.append(failed, unseen, record.offset - 1);
@@ -154,7 +154,7 @@ final class Settling {
         }
         long pauseMs = askedPauseMs < 0 ? retries.pauseMs(record.attempts) : Math.min(askedPauseMs, PAUSE_MS_MAX);
         record.dueMs = pauseMs == 0 ? 0 : wallMs + pauseMs;
-        unfinished.changes.settled(record.offset);
+        unfinished.noteChanged(record);
         giveBack(record);
     }
 

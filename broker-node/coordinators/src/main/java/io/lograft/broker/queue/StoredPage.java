@@ -28,12 +28,14 @@ public record StoredPage(List<StoredRecord> records, List<StoredKey> keysBehind)
         if (number < 0 || number >= OpenPage.numberOf(Long.MAX_VALUE)) {
             throw new IllegalArgumentException("no page has the number " + number);
         }
-        Unfinished unfinished = new Unfinished();
+        Unfinished unfinished = new Unfinished(new UnstoredChanges(), 0, 0);
         PageCodec.decode(number, bytes, unfinished);
         List<StoredRecord> records = new ArrayList<>();
-        unfinished.records.forEach(record -> records.add(new StoredRecord(
-                record.offset, record.keyHash, record.attempts, record.dueMs, record.sequence, record.reason)));
-        List<StoredKey> keys = unfinished.lanes.behindIn(number).stream()
+        unfinished
+                .records()
+                .forEach(record -> records.add(new StoredRecord(
+                        record.offset, record.keyHash, record.attempts, record.dueMs, record.sequence, record.reason)));
+        List<StoredKey> keys = unfinished.lanes().behindIn(number).stream()
                 .map(lane -> new StoredKey(lane.behindFrom, lane.keyHash, lane.behindCount, lane.isCut))
                 .toList();
         return new StoredPage(records, keys);

@@ -1,22 +1,72 @@
 package io.lograft.broker.queue;
 
 import io.lograft.broker.invariant.Check;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** Moves the open records of a partition from state to state, and keeps their keys and due times in step. */
+/**
+ * Moves the open records of a partition from state to state, and keeps their keys, due times and counts in step. Other
+ * classes read the records, and ask for a move. {@link OpenRecord.State#mayBecome} says which moves are legal.
+ */
 final class Unfinished {
-    final UnstoredChanges changes = new UnstoredChanges();
-    final OpenRecords records = new OpenRecords();
-    final KeyLanes lanes = new KeyLanes(records, changes);
-    final Timetable timetable = new Timetable();
-
+    private final UnstoredChanges changes;
+    private final OpenRecords records = new OpenRecords();
+    private final KeyLanes lanes;
+    private final Timetable timetable = new Timetable();
     /** By the sequence of their dead letters. */
-    final NavigableMap<Long, OpenRecord> dying = new TreeMap<>();
+    private final NavigableMap<Long, OpenRecord> dying = new TreeMap<>();
 
-    long deadCount;
-    long expiredCount;
+    private long deadCount;
+    private long expiredCount;
     private boolean isOrdered;
+
+    Unfinished(UnstoredChanges changes, long deadCount, long expiredCount) {
+        this.changes = changes;
+        this.lanes = new KeyLanes(records, changes);
+        this.deadCount = deadCount;
+        this.expiredCount = expiredCount;
+    }
+
+    // ---- reading
+
+    RecordIndex records() {
+        return records;
+    }
+
+    KeyLanes lanes() {
+        return lanes;
+    }
+
+    /** Long.MAX_VALUE if no record is delayed or paused. */
+    long nextDueMs() {
+        return timetable.nextDueMs();
+    }
+
+    /** The delayed and paused records whose time has come, the earliest first. */
+    Stream<OpenRecord> due(long wallMs) {
+        return timetable.due(wallMs);
+    }
+
+    /** The dying records whose letters have this sequence or a lower one, in that order. A live view. */
+    Collection<OpenRecord> dyingUpTo(long sequence) {
+        return Collections.unmodifiableCollection(dying.headMap(sequence, true).values());
+    }
+
+    /** Null unless a record is dying with this sequence. */
+    OpenRecord dyingWith(long sequence) {
+        return dying.get(sequence);
+    }
+
+    long deadCount() {
+        return deadCount;
+    }
+
+    long expiredCount() {
+        return expiredCount;
+    }
 
     boolean isOrdered() {
         return isOrdered;
@@ -30,6 +80,8 @@ final class Unfinished {
     int readyCount() {
         return records.count(OpenRecord.State.READY);
     }
+
+    // ---- moving
 
     /** Opens a record of the log. */
     void open(long offset, long keyHash, long dueMs, long wallMs) {
@@ -50,7 +102,7 @@ final class Unfinished {
         } else {
             records.move(record, takesTurns(record) ? OpenRecord.State.QUEUED : OpenRecord.State.READY);
         }
-        if (record.state != OpenRecord.State.DELAYED) {
+        if (record.state() != OpenRecord.State.DELAYED) {
             joinLane(record);
         }
     }
@@ -70,7 +122,7 @@ final class Unfinished {
     /** Ends a record's delay or pause. A delayed one keeps its due time, in case the clock jumps back. */
     void wake(OpenRecord record) {
         timetable.remove(record);
-        boolean wasPaused = record.state == OpenRecord.State.PAUSED;
+        boolean wasPaused = record.state() == OpenRecord.State.PAUSED;
         records.move(record, takesTurns(record) ? OpenRecord.State.QUEUED : OpenRecord.State.READY);
         if (!wasPaused) {
             joinLane(record);
@@ -110,11 +162,16 @@ final class Unfinished {
         }
     }
 
+    /** Has a record's new attempts, due time or sequence stored soon. */
+    void noteChanged(OpenRecord record) {
+        changes.settled(record.offset);
+    }
+
     /** Removes a record in any state. Its key is free once that is stored, so that a new leader does not go back. */
     void finish(OpenRecord record) {
-        if (record.state == OpenRecord.State.DYING) {
+        if (record.state() == OpenRecord.State.DYING) {
             dying.remove(record.sequence);
-        } else if (record.state == OpenRecord.State.PAUSED || record.state == OpenRecord.State.DELAYED) {
+        } else if (record.state() == OpenRecord.State.PAUSED || record.state() == OpenRecord.State.DELAYED) {
             timetable.remove(record);
         }
         KeyLane lane = leaveLane(record);
@@ -131,9 +188,26 @@ final class Unfinished {
         finish(record);
     }
 
+    /** Counts records that retention has deleted before they were opened. */
+    void countExpired(long count) {
+        expiredCount += count;
+    }
+
+    void bury(OpenRecord record) {
+        deadCount++;
+        finish(record);
+    }
+
+    /** Gives a dying record's letter another sequence. */
+    void renumber(OpenRecord record, long sequence) {
+        dying.remove(record.sequence);
+        record.sequence = sequence;
+        dying.put(sequence, record);
+    }
+
     private static KeyLane leaveLane(OpenRecord record) {
         KeyLane lane = record.lane;
-        if (lane != null && record.state == OpenRecord.State.LEASED) {
+        if (lane != null && record.state() == OpenRecord.State.LEASED) {
             lane.leasedCount--;
         } else if (lane != null) {
             lane.pending.remove(record);
@@ -149,7 +223,7 @@ final class Unfinished {
             if (!takesTurns(record)) {
                 return;
             }
-            switch (record.state) {
+            switch (record.state()) {
                 case LEASED -> {
                     record.lane = lanes.laneOf(record.keyHash);
                     record.lane.leasedCount++;
@@ -176,7 +250,7 @@ final class Unfinished {
         lanes.clear();
         records.forEach(record -> {
             record.lane = null;
-            if (record.state == OpenRecord.State.QUEUED) {
+            if (record.state() == OpenRecord.State.QUEUED) {
                 records.move(record, OpenRecord.State.READY);
             }
         });

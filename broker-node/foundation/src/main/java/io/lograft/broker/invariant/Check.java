@@ -26,4 +26,11 @@ public final class Check {
             throw new BrokenInvariantException(what + ": " + value + " instead of " + expected);
         }
     }
+
+    /** Checks a change of state, and names both states if it is illegal. */
+    public static void transition(boolean isLegal, Enum<?> from, Enum<?> to, String what) {
+        if (!isLegal) {
+            throw new BrokenInvariantException(what + " is " + from + ", and cannot become " + to);
+        }
+    }
 }
