@@ -1,103 +1,97 @@
-// The JSON that the classes of io.lograft.broker.console answer with, as far as the pages read it.
+// The JSON that the console's routes answer with. ConsoleAnswersTest generates it from the records of ConsoleApi.
+// biome-ignore-all format: the file is generated
 
-type Paged<Row> = { rows: Row[]; total: number; page: number; pages: number };
-type Load = {
-  sizeBytes: number;
-  recordCount: number | null;
-  producedRecordsRate: number;
-  producedBytesRate: number;
-  fetchedBytesRate: number;
+/** By path below /api/. */
+interface Answers {
+  "access": Visitor;
+  "acls": AclList;
+  "add-voter": Done;
+  "block-user": Done;
+  "broker": BrokerPage;
+  "cancel-move": Done;
+  "check-storage": CheckedStores;
+  "clients": ClientList;
+  "cluster": ClusterPage;
+  "configure-queue": Done;
+  "configure-topic": Done;
+  "consumers": ReaderList;
+  "create-acl": Done;
+  "create-queue": Done;
+  "create-topic": Done;
+  "create-user": Done;
+  "delete-acl": Done;
+  "delete-group": Done;
+  "delete-mirror": Done;
+  "delete-offsets": Done;
+  "delete-queue": Done;
+  "delete-quota": Done;
+  "delete-topic": Done;
+  "delete-user": Done;
+  "drain-broker": Drained;
+  "events": EventList;
+  "fail-over-mirror": MirrorEnding;
+  "forget-broker": Done;
+  "group": GroupPage;
+  "groups": GroupList;
+  "grow-topic": Done;
+  "health": Health;
+  "history": Charts;
+  "make-controller": Done;
+  "mirror": MirrorPage;
+  "mirrors": MirrorList;
+  "moves": MoveList;
+  "pause-mirror": Done;
+  "produce": Produced;
+  "promote-mirror": MirrorEnding;
+  "queue": QueuePage;
+  "queue-reset-plan": QueueResetPlan;
+  "queues": QueueList;
+  "quotas": QuotaList;
+  "records": ScanStep;
+  "redrive-letters": Redriven;
+  "redrive-queue": Redriven;
+  "remove-voter": Done;
+  "reset": FormerOffsets;
+  "reset-plan": ResetPlan;
+  "reset-queue": Done;
+  "restore-topic": Restored;
+  "resume-mirror": Done;
+  "retry-queue": Retried;
+  "set-password": Done;
+  "set-quota": Done;
+  "set-roles": Done;
+  "sign-in": Done;
+  "sign-out": Done;
+  "storage": StoragePage;
+  "topic": TopicPage;
+  "topic-queues": QueuesOfTopic;
+  "topics": TopicList;
+  "transactions": TransactionList;
+  "unblock-user": Done;
+  "users": UserList;
+}
+
+type Absence = {
+  reason: string;
+  sinceMs: number | null;
+  ageMs: number | null;
 };
-type MirrorLag = { state: string; lagRecords: number | null; lagMs: number | null };
-type MirrorSummary = MirrorLag & {
-  name: string;
-  source: string;
-  topicCount: number;
-  failedPartitionCount: number;
-  groupCount: number;
-  offsetsAgeMs: number | null;
-  notes: string[];
-};
-type MirrorCopy = MirrorLag & {
-  topic: string;
-  partition: number;
-  endOffset: number | null;
-  sourceEndOffset: number | null;
-  note: string;
-};
-type StoreFailure = { timeMs: number; message: string } | null;
-type BrokerStore = {
-  brokerId: number;
-  url: string | null;
-  behindMs: number;
-  failingSinceMs: number | null;
-  lastFailure: StoreFailure;
-};
-type StoredTopic = {
-  topic: string;
-  uploading: boolean;
-  backup: boolean;
-  partitionCount: number;
-  remoteBytes: number;
-  localBytes: number;
-  waitingRecords: number;
-  behindMs: number;
-  lastUploadMs: number | null;
-  lastFailure: StoreFailure;
-};
-type DeletedTopic = {
-  topic: string;
-  partitionCount: number;
-  remoteBytes: number;
-  deletedMs: number;
-  restorableUntilMs: number | null;
-};
-type CheckedStore = Record<"writeMs" | "readMs" | "listMs" | "deleteMs", number | null> & {
-  brokerId: number;
-  failure: string | null;
-};
-type Setting = { name: string; value: string; source: string };
-type Joining = { brokerId: number; percent: number | null; bytesLeft: number | null };
-type OffsetMove = { partition: string; before: number | null; after: number };
-type Finding = { what: string; next: string | null };
-/** Why the user cannot make a change; null if they can. */
-type Denial = string | null;
-/** What the schema registry makes of a key or value: either `json` or a `problem`. */
-type Schema = { id: string; format?: string; typeName?: string; json?: string; isCut?: boolean; problem?: string };
-type Shown = { text: string; isBinary: boolean; isCut: boolean; sizeBytes: number; schema?: Schema };
-type Series = { measure: string; brokerId: number; topic: string; group: string; values: (number | null)[] };
-type User = { user: string; mechanisms: string[]; roles: string[]; ruleCount: number; blocked: boolean };
-type Acl = { id: string; principal: string; permission: string; operation: string; resource: string; host: string };
-type Quota = { id: string; user: string; clientId: string; quota: string; value: number };
-type Rates = { requestsRate: number; receivedBytesRate: number; sentBytesRate: number };
-type Client = Rates & {
-  user: string;
-  clientId: string;
-  protocol: string;
+type Acl = {
+  principal: string;
+  permission: string;
+  operation: string;
+  resource: string;
   host: string;
-  software: string;
-  softwareVersion: string;
-  throttledMsRate: number;
-  connectionCount: number;
 };
-type AccessList<Row> = Paged<Row> & { denial: Denial; isEnforced: boolean };
-/** What the headers of a dead letter say. Only a queue's letters have more than a reason. */
-type Death = { reason: string; denial: Denial } & Record<
-  "queue" | "attempts" | "topic" | "partition" | "offset",
-  string | null
->;
-type MirrorEnding = { partitions: MirrorCopy[]; notes: string[]; groupsAtRisk: { group: string; command: string }[] };
-type BrokerProcess = Record<"version" | "javaVersion", string> &
-  Record<"uptimeMs" | "coreCount" | "heapUsedBytes" | "heapMaxBytes", number>;
-type ShownRecord = {
-  death: Death | null;
-  partition: number;
-  offset: number;
-  timestampMs: number;
-  key: Shown | null;
-  value: Shown | null;
-  headers: { key: Shown; value: Shown | null }[];
-  headerCount: number;
+type AclList = Paged<Keyed<Acl>> & Rights;
+type Advice = {
+  what: string;
+  next: string | null;
+};
+type Backups = {
+  metadataSavedMs: number | null;
+  offsetsSavedMs: number | null;
+  behindMs: number;
 };
 type Broker = {
   brokerId: number;
@@ -111,6 +105,93 @@ type Broker = {
   controller: boolean;
   replicaCount: number;
   leaderCount: number;
+  brokerEpoch: number;
+};
+type BrokerPage = Broker & {
+  absence: Absence | null;
+  nextSteps: string[];
+  denial: string | null;
+  own: OwnView | null;
+  silence: string | null;
+};
+type BrokerProcess = {
+  version: string;
+  javaVersion: string;
+  uptimeMs: number;
+  coreCount: number;
+  heapUsedBytes: number;
+  heapMaxBytes: number;
+};
+type BrokerStore = {
+  brokerId: number;
+  url: string | null;
+  behindMs: number;
+  failingSinceMs: number | null;
+  lastFailure: StoreFailure | null;
+};
+type Charts = {
+  endMs: number;
+  stepMs: number;
+  silentBrokers: number[];
+  isIncomplete: boolean;
+  series: Series[];
+};
+type CheckedStore = {
+  brokerId: number;
+  url: string | null;
+  writeMs: number | null;
+  readMs: number | null;
+  listMs: number | null;
+  deleteMs: number | null;
+  failure: string | null;
+};
+type CheckedStores = {
+  passed: boolean;
+  brokers: CheckedStore[];
+  downBrokers: number[];
+};
+type Client = Traffic & {
+  connectionCount: number;
+};
+type ClientList = Paged<Client> & {
+  busiest: Client[];
+  clientCount: number;
+  connectionCount: number;
+  requestsRate: number;
+  receivedBytesRate: number;
+  sentBytesRate: number;
+  silentBrokers: number[];
+  denial: string | null;
+};
+type ClusterEvent = {
+  timeMs: number;
+  kind: string;
+  text: string;
+};
+type ClusterPage = {
+  clusterId: string;
+  answeredBy: number;
+  metadataVersion: number;
+  topicCount: number;
+  partitionCount: number;
+  troubles: string[];
+  load: Load;
+  silentBrokers: number[];
+  brokers: Broker[];
+};
+type DecodedText = {
+  format: string;
+  typeName: string;
+  json: string;
+  isCut: boolean;
+};
+type DeletedTopic = {
+  topic: string;
+  id: string;
+  partitionCount: number;
+  remoteBytes: number;
+  deletedMs: number;
+  restorableUntilMs: number | null;
 };
 type Directory = {
   path: string;
@@ -120,46 +201,33 @@ type Directory = {
   usableBytes: number;
   totalBytes: number;
 };
-type Topic = { name: string; state: string; partitionCount: number; replicationFactor: number; load: Load };
-type Partition = {
-  partition: number;
-  state: string;
-  leader: number;
-  replicas: number[];
-  isr: number[];
-  logStart: number | null;
-  highWatermark: number | null;
-  lastStableOffset: number | null;
-  logEnd: number | null;
-  sizeBytes: number | null;
-  /** These three are absent unless the partition has uploaded records. */
-  localStart?: number;
-  remoteEnd?: number;
-  remoteBytes?: number;
-  findings: Finding[];
-  transaction: { transactionalId: string | null; producerId: string; firstOffset: number; ageMs: number } | null;
+type Done = object;
+type Drained = {
+  leadershipsLeft: number;
+  isComplete: boolean;
 };
-type Transaction = {
-  transactionalId: string;
-  state: string;
-  coordinator: number;
-  timeoutMs: number;
-  ageMs: number | null;
-  partitions: { topic: string; partition: number }[];
+type EventList = Paged<ClusterEvent>;
+type FormerOffsets = {
+  former: string;
+};
+type GroupDenials = {
+  reset: string | null;
+  delete: string | null;
+};
+type GroupList = Paged<ListedGroup>;
+type GroupMember = {
+  memberId: string;
+  host: string;
+  clientId: string;
   partitionCount: number;
-  groups: string[];
 };
-type Move = {
-  topic: string;
-  partition: number;
-  formerReplicas: number[];
-  targetReplicas: number[];
-  throttleBytesPerSecond: number;
-  joining: Joining[];
+type GroupPage = Paged<GroupProgress> & {
+  denials: GroupDenials;
+  findings: Advice[];
+  state: string;
+  members: GroupMember[];
 };
-type Progress = {
-  topic: string;
-  partition: number;
+type GroupProgress = TopicPartition & {
   committed: number | null;
   logEnd: number | null;
   lag: number | null;
@@ -167,167 +235,421 @@ type Progress = {
   memberId: string | null;
   hasFinding: boolean;
 };
-type QueueCounts = Record<
-  "lag" | "ready" | "leased" | "waiting" | "delayed" | "behind" | "dying" | "dead" | "expired" | "oldestAgeMs",
-  number | null
->;
-type QueuePartition = QueueCounts & { topic: string; partition: number; startOffset: number | null };
-type Holdup = {
-  topic: string;
-  partition: number;
+type Health = {
+  troubles: string[];
+};
+type HeldRecord = TopicPartition & {
   offset: number;
-  shownKey: string | null;
+  key: string | null;
   keyBase64: string | null;
   state: string;
-  waitsFor: string;
   failedAttempts: number;
   behind: number;
+  memberId: string | null;
+  sinceMs: number | null;
+  untilMs: number | null;
   reason: string | null;
 };
-
-/** By path below /api/. The file of another page may declare more of this interface. */
-interface Answers {
-  access: { mayChange: boolean; user: string };
-  "sign-in": object;
-  "sign-out": object;
-  cluster: {
-    clusterId: string;
-    answeredBy: number;
-    metadataVersion: number;
-    topicCount: number;
-    partitionCount: number;
-    troubles: string[];
-    load: Load;
-    silentBrokers: number[];
-    brokers: Broker[];
-  };
-  broker: Broker & {
-    absence: { reason: string; sinceMs: number | null; ageMs: number | null } | null;
-    nextSteps: string[];
-    own: { directories: Directory[]; settings: Setting[]; process: BrokerProcess | null } | null;
-    silence: string | null;
-    denial: Denial;
-  };
-  "drain-broker": { isComplete: boolean; leadershipsLeft: number };
-  "forget-broker": object;
-  "add-voter": object;
-  "remove-voter": object;
-  "make-controller": object;
-  "cancel-move": object;
-  events: Paged<{ timeMs: number; kind: string; text: string }>;
-  topics: Paged<Topic> & {
-    silentBrokers: number[];
-    denial: Denial;
-    deleted: { name: string; id: string; partitionCount: number; deletedMs: number | null }[];
-    restoreDenial: Denial;
-  };
-  "topic-queues": { rows: (QueueCounts & { queue: string; workerCount: number })[]; unknownCount: number };
-  topic: Paged<Partition> & {
-    recordCount: number | null;
-    settings: Setting[];
-    state: string;
-    denials: Record<"produce" | "configure" | "grow" | "delete", Denial>;
-  };
-  consumers: Paged<{ group: string; memberCount: number; lag: number; lagSeconds: number }>;
-  health: { troubles: string[] };
-  history: { endMs: number; stepMs: number; silentBrokers: number[]; isIncomplete: boolean; series: Series[] };
-  moves: Paged<Move> & { denial: Denial };
-  records: {
-    records: ShownRecord[];
-    toward: "older" | "newer";
-    /** The places where the step began, and where it ended. */
-    origin: string;
-    cursor: string;
-    span: number;
-    bytesRead: number;
-    recordsBehind: number;
-    unsearchedCount: number;
-    obstacle: string;
-    recordsRead: number;
-    recordsLeft: number;
-    silentPartitions: number[];
-  };
-  groups: Paged<{
-    group: string;
-    state: string;
-    memberCount: number;
-    coordinator: number;
-    lag: number | null;
-    lagSeconds: number | null;
-  }>;
-  group: Paged<Progress> & {
-    state: string;
-    findings: Finding[];
-    denials: Record<"reset" | "delete", Denial>;
-    members: { memberId: string; clientId: string; host: string; partitionCount: number }[];
-  };
-  queues: Paged<QueueCounts & { queue: string; topics: string[]; workerCount: number; failure: string | null }> & {
-    denial: Denial;
-  };
-  queue: Paged<QueuePartition> &
-    QueueCounts & {
-      rules: string;
-      mayReadLetters: boolean;
-      deadLetterTopic: string | null;
-      settings: Record<string, string>;
-      workers: { memberId: string; clientId: string; host: string; topics: string[] }[];
-      findings: Finding[];
-      holdups: Holdup[];
-      denials: Record<"read" | "configure" | "delete", Denial>;
-    };
-  "queue-reset-plan": { moves: { partition: string; after: number }[]; offsets: string };
-  "create-queue": object;
-  "configure-queue": object;
-  "retry-queue": { retried: number };
-  "redrive-queue": { outcome: string };
-  "redrive-letters": { outcome: string };
-  "reset-queue": object;
-  "delete-queue": object;
-  transactions: Paged<Transaction>;
-  mirrors: Paged<MirrorSummary>;
-  mirror: MirrorSummary & Paged<MirrorCopy> & { denial: Denial };
-  "pause-mirror": object;
-  "resume-mirror": object;
-  "promote-mirror": MirrorEnding;
-  "fail-over-mirror": MirrorEnding;
-  "delete-mirror": object;
-  storage: Paged<StoredTopic> & {
-    troubles: string[];
-    brokers: BrokerStore[];
-    silentBrokers: number[];
-    deletedTopics: DeletedTopic[];
-    denial: Denial;
-  };
-  "check-storage": { passed: boolean; brokers: CheckedStore[]; downBrokers: number[] };
-  "reset-plan": { moves: OffsetMove[]; offsets: string };
-  reset: { former: string };
-  produce: { partition: number; offset: number };
-  clients: Paged<Client> &
-    Rates & {
-      busiest: Client[];
-      clientCount: number;
-      connectionCount: number;
-      silentBrokers: number[];
-      denial: Denial;
-    };
-  users: AccessList<User>;
-  acls: AccessList<Acl>;
-  quotas: AccessList<Quota>;
-  "create-topic": object;
-  "configure-topic": object;
-  "grow-topic": object;
-  "restore-topic": { warnings: string[] };
-  "delete-topic": object;
-  "delete-offsets": object;
-  "delete-group": object;
-  "create-user": object;
-  "set-password": object;
-  "set-roles": object;
-  "block-user": object;
-  "unblock-user": object;
-  "delete-user": object;
-  "create-acl": object;
-  "delete-acl": object;
-  "set-quota": object;
-  "delete-quota": object;
-}
+type Holdup = HeldRecord & {
+  shownKey: string | null;
+  waitsFor: string;
+};
+type JoiningState = {
+  brokerId: number;
+  inSync: boolean;
+  percent: number | null;
+  bytesLeft: number | null;
+};
+type Keyed<R> = R & {
+  id: string;
+};
+type ListedGroup = {
+  group: string;
+  state: string;
+  memberCount: number;
+  coordinator: number;
+  lag: number | null;
+  lagSeconds: number | null;
+};
+type ListedQueue = QueueCounts & {
+  queue: string;
+  workerCount: number;
+  topics: string[];
+  ordered: boolean | null;
+  failure: string | null;
+};
+type ListedTopic = {
+  name: string;
+  partitionCount: number;
+  replicationFactor: number;
+  state: string;
+  load: Load;
+};
+type Load = {
+  sizeBytes: number;
+  recordCount: number | null;
+  producedRecordsRate: number;
+  producedBytesRate: number;
+  fetchedBytesRate: number;
+};
+type MirrorCopy = TopicPartition & {
+  state: string;
+  endOffset: number | null;
+  sourceEndOffset: number | null;
+  lagRecords: number | null;
+  lagMs: number | null;
+  note: string;
+};
+type MirrorEnding = {
+  partitions: MirrorCopy[];
+  notes: string[];
+  groupsAtRisk: Rewind[];
+};
+type MirrorList = Paged<MirrorSummary>;
+type MirrorPage = MirrorSummary & Paged<MirrorCopy> & {
+  denial: string | null;
+};
+type MirrorSummary = {
+  name: string;
+  state: string;
+  source: string;
+  configFile: string;
+  topicPatterns: string[];
+  excludedTopicPatterns: string[];
+  groupPatterns: string[];
+  throttleBytesPerSecond: number;
+  keep: boolean;
+  topicCount: number;
+  partitionCount: number;
+  failedPartitionCount: number;
+  lagRecords: number | null;
+  lagMs: number | null;
+  groupCount: number;
+  offsetsAgeMs: number | null;
+  notes: string[];
+};
+type MoveList = Paged<MoveState> & {
+  denial: string | null;
+};
+type MoveState = TopicPartition & Reassignment & {
+  state: string;
+  replicas: number[];
+  isr: number[];
+  joining: JoiningState[];
+};
+type OpenTransaction = {
+  transactionalId: string | null;
+  producerId: string;
+  firstOffset: number;
+  ageMs: number;
+};
+type OwnView = {
+  directories: Directory[];
+  settings: Setting[];
+  process: BrokerProcess | null;
+};
+type Paged<R> = {
+  total: number;
+  page: number;
+  pages: number;
+  rows: R[];
+};
+type Partition = Partial<Uploads> & {
+  partition: number;
+  leader: number;
+  leaderEpoch: number;
+  partitionEpoch: number;
+  replicas: number[];
+  isr: number[];
+  eligible: number[];
+  logStart: number | null;
+  highWatermark: number | null;
+  lastStableOffset: number | null;
+  logEnd: number | null;
+  sizeBytes: number | null;
+  lastUncleanEpoch: number | null;
+  reassignment: Reassignment | null;
+  state: string;
+};
+type PartitionRow = Partition & {
+  transaction: OpenTransaction | null;
+  findings: Advice[];
+};
+type PlannedOffset = {
+  partition: string;
+  before: number | null;
+  after: number;
+};
+type PlannedStart = {
+  partition: string;
+  after: number;
+};
+type Produced = {
+  partition: number;
+  offset: number;
+};
+type QueueCounts = {
+  lag: number | null;
+  ready: number | null;
+  leased: number | null;
+  waiting: number | null;
+  delayed: number | null;
+  behind: number | null;
+  dying: number | null;
+  dead: number | null;
+  expired: number | null;
+  unreadableDelays: number | null;
+  oldestAgeMs: number | null;
+};
+type QueueDenials = {
+  read: string | null;
+  configure: string | null;
+  delete: string | null;
+};
+type QueueInTopic = QueueCounts & {
+  queue: string;
+  workerCount: number;
+};
+type QueueList = Paged<ListedQueue> & {
+  denial: string | null;
+};
+type QueuePage = QueueSummary & Paged<QueuePartition> & {
+  rules: string;
+  findings: Advice[];
+  holdups: Holdup[];
+  mayReadLetters: boolean;
+  denials: QueueDenials;
+};
+type QueuePartition = TopicPartition & QueueCounts & {
+  startOffset: number | null;
+  endOffset: number | null;
+  obstacle: string | null;
+};
+type QueueResetPlan = {
+  moves: PlannedStart[];
+  offsets: string;
+};
+type QueueSummary = QueueCounts & {
+  queue: string;
+  state: string;
+  coordinator: number;
+  topics: string[];
+  ordered: boolean;
+  deadLetterTopic: string | null;
+  settings: Record<string, string>;
+  workers: QueueWorker[];
+};
+type QueueWorker = {
+  memberId: string;
+  clientId: string;
+  host: string;
+  topics: string[];
+  joinedMs: number;
+};
+type QueuesOfTopic = {
+  rows: QueueInTopic[];
+  unknownCount: number;
+};
+type QuotaLimit = {
+  user: string;
+  clientId: string;
+  quota: string;
+  value: number;
+};
+type QuotaList = Paged<Keyed<QuotaLimit>> & Rights;
+type ReaderList = Paged<ReadingGroup>;
+type ReadingGroup = {
+  group: string;
+  memberCount: number;
+  lag: number;
+  lagSeconds: number;
+};
+type Reassignment = {
+  formerReplicas: number[];
+  targetReplicas: number[];
+  throttleBytesPerSecond: number;
+};
+type Redriven = {
+  outcome: string;
+};
+type ResetPlan = {
+  moves: PlannedOffset[];
+  offsets: string;
+};
+type Restorable = {
+  name: string;
+  id: string;
+  partitionCount: number;
+  deletedMs: number | null;
+};
+type Restored = {
+  warnings: string[];
+};
+type Retried = {
+  retried: number;
+};
+type Rewind = {
+  name: string;
+  topics: string[];
+  rewindCommand: string;
+};
+type Rights = {
+  denial: string | null;
+  isEnforced: boolean;
+};
+type ScanStep = {
+  records: ShownRecord[];
+  toward: string;
+  origin: string;
+  cursor: string;
+  span: number;
+  recordsRead: number;
+  bytesRead: number;
+  recordsLeft: number;
+  recordsBehind: number;
+  unsearchedCount: number;
+  obstacle: string;
+  silentPartitions: number[];
+};
+type Schema = Partial<DecodedText> & {
+  id: string;
+  problem?: string;
+};
+type Series = {
+  measure: string;
+  brokerId: number;
+  topic: string;
+  group: string;
+  values: (number | null)[];
+};
+type Setting = {
+  name: string;
+  value: string;
+  source: string;
+};
+type Shown = {
+  text: string;
+  isBinary: boolean;
+  isCut: boolean;
+  sizeBytes: number;
+  schema?: Schema;
+};
+type ShownDeath = {
+  reason: string;
+  queue: string | null;
+  denial: string | null;
+  attempts: string | null;
+  topic: string | null;
+  partition: string | null;
+  offset: string | null;
+};
+type ShownHeader = {
+  key: Shown;
+  value: Shown | null;
+};
+type ShownRecord = {
+  partition: number;
+  offset: number;
+  timestampMs: number;
+  key: Shown | null;
+  value: Shown | null;
+  headers: ShownHeader[];
+  headerCount: number;
+  death: ShownDeath | null;
+};
+type StoragePage = Stores & Paged<StoredTopic> & {
+  deletedTopics: DeletedTopic[];
+  denial: string | null;
+};
+type StoreFailure = {
+  timeMs: number;
+  message: string;
+};
+type StoredTopic = {
+  topic: string;
+  uploading: boolean;
+  backup: boolean;
+  partitionCount: number;
+  remoteBytes: number;
+  localBytes: number;
+  waitingRecords: number;
+  behindMs: number;
+  lastUploadMs: number | null;
+  lastFailure: StoreFailure | null;
+};
+type Stores = {
+  troubles: string[];
+  brokers: BrokerStore[];
+  silentBrokers: number[];
+  backups: Backups;
+};
+type TopicDenials = {
+  produce: string | null;
+  configure: string | null;
+  grow: string | null;
+  delete: string | null;
+};
+type TopicList = Paged<ListedTopic> & {
+  silentBrokers: number[];
+  denial: string | null;
+  deleted: Restorable[];
+  restoreDenial: string | null;
+};
+type TopicPage = Paged<PartitionRow> & {
+  settings: Setting[];
+  recordCount: number | null;
+  state: string;
+  denials: TopicDenials;
+};
+type TopicPartition = {
+  topic: string;
+  partition: number;
+};
+type Traffic = Who & {
+  software: string;
+  softwareVersion: string;
+  requestsRate: number;
+  receivedBytesRate: number;
+  sentBytesRate: number;
+  throttledMsRate: number;
+};
+type Transaction = {
+  transactionalId: string;
+  state: string;
+  producerId: string;
+  producerEpoch: number;
+  coordinator: number;
+  timeoutMs: number;
+  startedMs: number | null;
+  ageMs: number | null;
+  updatedMs: number;
+  partitions: TopicPartition[];
+  groups: string[];
+};
+type TransactionList = Paged<TransactionRow>;
+type TransactionRow = Transaction & {
+  partitionCount: number;
+};
+type Uploads = {
+  localStart: number;
+  remoteEnd: number;
+  remoteBytes: number;
+};
+type User = {
+  user: string;
+  mechanisms: string[];
+  roles: string[];
+  ruleCount: number;
+  blocked: boolean;
+};
+type UserList = Paged<User> & Rights;
+type Visitor = {
+  mayChange: boolean;
+  user: string;
+};
+type Who = {
+  user: string;
+  clientId: string;
+  protocol: string;
+  host: string;
+};

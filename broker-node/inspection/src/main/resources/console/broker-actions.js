@@ -78,7 +78,7 @@ export function brokerActions({ brokerId, state, voter, controller, denial }) {
   return all.filter(([fits]) => fits).map(([, what]) => ({ ...what, denial }));
 }
 
-/** @param {Move} move @param {Denial} denial @returns {Action} */
+/** @param {MoveState} move @param {string | null} denial @returns {Action} */
 export const cancelMove = ({ topic, partition, formerReplicas }, denial) => ({
   label: "Cancel move",
   confirm: "Stop moving",

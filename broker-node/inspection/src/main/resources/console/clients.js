@@ -12,7 +12,7 @@ const SHARE_MIN = 0.6;
 const BYTES_RATE_MIN = 100_000;
 const REQUESTS_RATE_MIN = 100;
 
-/** @param {Rates} one */
+/** @param {Pick<Traffic, "receivedBytesRate" | "sentBytesRate">} one */
 const traffic = (one) => one.receivedBytesRate + one.sentBytesRate;
 /** @param {Client} one */
 const name = (one) => one.clientId || "(no client id)";

@@ -13,14 +13,14 @@ const REFRESH_MS = 15_000;
 /** @param {ShownRecord} letter */
 const idOf = ({ partition, offset }) => `${partition}@${offset}`;
 
-/** A link to the record that died. @param {Death | null} death */
+/** A link to the record that died. @param {ShownDeath | null} death */
 function origin(death) {
   if (!death?.topic || !death.partition || !death.offset) return "";
   const { topic, partition, offset } = death;
   return link(`${topic}-${partition}@${offset}`, "records", { topic, partition, from: offset });
 }
 
-/** The line below a dead letter in a list of records. @param {ShownRecord} letter @param {Death} death */
+/** The line below a dead letter in a list of records. @param {ShownRecord} letter @param {ShownDeath} death */
 export function deathLine(letter, death) {
   const reason = el("span", { class: "reason", title: death.reason }, death.reason || "No reason was given.");
   if (death.queue === null) return el("div", {}, reason);

@@ -73,7 +73,7 @@ export function figures(values) {
   return el("dl", { class: "figures" }, ...all);
 }
 
-/** What `explain` finds, and what to do about it. @param {string} subject @param {Finding[]} all */
+/** What `explain` finds, and what to do about it. @param {string} subject @param {Advice[]} all */
 export function findings(subject, all) {
   const items = all.map(({ what, next }) =>
     el("li", {}, `${subject} ${what}.`, next ? el("div", { class: "next" }, `→ ${next}`) : ""),

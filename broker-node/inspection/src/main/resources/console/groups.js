@@ -65,7 +65,7 @@ export const group = (params, left) => {
   ];
 };
 
-/** @param {Progress[]} rows */
+/** @param {GroupProgress[]} rows */
 function partitions(rows) {
   return table(
     rows,

@@ -76,12 +76,12 @@ export function mirrorActions({ name: mirror, state, failedPartitionCount, denia
 function ending(mirror, { partitions, notes, groupsAtRisk }) {
   const outcome = `Mirror ${mirror} has made ${amount(partitions.length, "partition")} writable.`;
   const items = [
-    ...groupsAtRisk.map(({ group, command }) =>
+    ...groupsAtRisk.map(({ name, rewindCommand }) =>
       el(
         "li",
         {},
-        `Group ${group} could skip records. Before its consumers start, run on this cluster: `,
-        el("code", {}, command),
+        `Group ${name} could skip records. Before its consumers start, run on this cluster: `,
+        el("code", {}, rewindCommand),
       ),
     ),
     ...notes.map((note) => el("li", {}, note)),

@@ -8,7 +8,7 @@ import { ask } from "./requests.js";
 
 const TARGETS = { earliest: "the oldest record", latest: "the end", time: "a time" };
 
-/** @param {Denial} denial @returns {Action} */
+/** @param {string | null} denial @returns {Action} */
 export const createQueue = (denial) => ({
   label: "Create queue",
   title: "Create queue",
@@ -81,7 +81,7 @@ const reset = (queue, { moves, offsets }) => ({
   },
 });
 
-/** @param {string} queue @param {Holdup} holdup @param {Denial} denial @returns {Action} */
+/** @param {string} queue @param {Holdup} holdup @param {string | null} denial @returns {Action} */
 export const retryKey = (queue, { shownKey, keyBase64 }, denial) => ({
   label: "Retry now",
   title: `End the pause of key ${shownKey}`,
@@ -89,7 +89,7 @@ export const retryKey = (queue, { shownKey, keyBase64 }, denial) => ({
   run: () => retry({ queue, key: keyBase64 ?? "" }),
 });
 
-/** @param {string} queue @param {string} setting @param {string} value @param {Denial} denial @returns {Action} */
+/** @param {string} queue @param {string} setting @param {string} value @param {string | null} denial @returns {Action} */
 export const changeSetting = (queue, setting, value, denial) => ({
   label: "Change",
   title: `Change ${setting}`,

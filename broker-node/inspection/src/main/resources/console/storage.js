@@ -16,7 +16,7 @@ const uploadLag = ({ behindMs }) => behind(Math.floor(behindMs / 1000));
 /** @param {{ brokerId: number }} one */
 const brokerLink = ({ brokerId }) => link(`Broker ${brokerId}`, "broker", { id: String(brokerId) });
 
-/** @param {{ lastFailure: StoreFailure }} one */
+/** @param {{ lastFailure: StoreFailure | null }} one */
 const lastFailure = ({ lastFailure: last }) =>
   last === null ? "" : el("span", { class: "faint" }, "Last failure at ", moment(last.timeMs), `: ${last.message}`);
 
@@ -111,7 +111,7 @@ function deletedTopics(all) {
   ];
 }
 
-/** @param {Denial} denial @param {HTMLElement} place for the result @returns {Action} */
+/** @param {string | null} denial @param {HTMLElement} place for the result @returns {Action} */
 function check(denial, place) {
   return {
     label: "Check",

@@ -120,9 +120,9 @@ function queues({ rows, unknownCount }) {
   ];
 }
 
-/** @param {string} name @param {Partition[]} rows */
+/** @param {string} name @param {PartitionRow[]} rows */
 function partitions(name, rows) {
-  /** @param {Partition} one */
+  /** @param {PartitionRow} one */
   const replicas = (one) =>
     one.replicas.flatMap((id) => [
       one.isr.includes(id) ? id : el("s", { class: "bad", title: `Broker ${id} is not in sync` }, id),

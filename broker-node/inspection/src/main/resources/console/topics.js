@@ -66,7 +66,7 @@ function deletedTopics({ deleted, restoreDenial }) {
   ];
 }
 
-/** @param {Joining} replica */
+/** @param {JoiningState} replica */
 function progress(replica) {
   const bar = el("progress", { value: String(replica.percent ?? 0), max: "100" });
   return el("div", {}, bar, ` broker ${replica.brokerId} lacks ${bytes(replica.bytesLeft)}`);

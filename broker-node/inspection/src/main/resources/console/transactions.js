@@ -29,7 +29,7 @@ export const transactions = (params, left) => [
   ]),
 ];
 
-/** @param {Transaction} transaction */
+/** @param {TransactionRow} transaction */
 function partitions({ partitions: shown, partitionCount }) {
   const links = shown.flatMap(({ topic, partition }) => [link(`${topic}-${partition}`, "topic", { topic }), " "]);
   return el(
@@ -40,7 +40,7 @@ function partitions({ partitions: shown, partitionCount }) {
   );
 }
 
-/** Says which transaction holds the readers of a partition back. @param {Partition} partition */
+/** Says which transaction holds the readers of a partition back. @param {PartitionRow} partition */
 export function openTransaction({ transaction, lastStableOffset, highWatermark }) {
   if (transaction === null) return lastStableOffset === highWatermark ? "–" : `from offset ${count(lastStableOffset)}`;
   const id = transaction.transactionalId;

@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.broker.QuorumFounder;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
@@ -11,6 +10,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +47,9 @@ final class BackupCommands {
             }
             // A backup has the hashes of all passwords.
             OwnerFile.write(file, backup);
+            record Saved(String file, int bytes) {}
             return Result.of(
-                    Json.object("file", file.toString(), "bytes", backup.length),
+                    new Saved(file.toString(), backup.length),
                     "saved the metadata in " + file + ", " + Amount.of(backup.length, "byte"));
         }
     }
@@ -79,6 +80,18 @@ final class BackupCommands {
         @Spec
         private CommandSpec spec;
 
+        private record Founded(
+                boolean executed,
+                String clusterId,
+                long metadataIndex,
+                Instant timeMs,
+                int topicCount,
+                int brokerId,
+                Optional<QuorumFounder.RestoredAccess> access,
+                Optional<Uploads> remoteStorage) {}
+
+        private record Uploads(int changedPartitions, List<String> notes) {}
+
         abstract Optional<Path> backup();
 
         @Override
@@ -89,31 +102,15 @@ final class BackupCommands {
                             backup(), Optional.ofNullable(configFile), sets, !isMeant, ignoresRemoteStorage),
                     context.environment());
             context.print(Result.of(
-                    Json.object(
-                            "executed",
+                    new Founded(
                             isMeant,
-                            "clusterId",
                             founded.clusterId(),
-                            "metadataIndex",
                             founded.index(),
-                            "timeMs",
-                            founded.time().toEpochMilli(),
-                            "topicCount",
+                            founded.time(),
                             founded.topicCount(),
-                            "brokerId",
                             founded.brokerId(),
-                            "access",
-                            founded.access()
-                                    .map(access -> Json.object(
-                                            "passwordUsers", access.passwordUsers(),
-                                            "blockedUsers", access.blockedUsers(),
-                                            "aclCount", access.aclCount()))
-                                    .orElse(null),
-                            "remoteStorage",
-                            founded.uploads()
-                                    .map(uploads -> Json.object(
-                                            "changedPartitions", uploads.partitionCount(), "notes", uploads.notes()))
-                                    .orElse(null)),
+                            founded.access(),
+                            founded.uploads().map(uploads -> new Uploads(uploads.partitionCount(), uploads.notes()))),
                     out -> {
                         out.println("metadata of cluster " + founded.clusterId() + " up to index " + founded.index()
                                 + ", of "
@@ -242,12 +239,10 @@ final class BackupCommands {
                     }
                 }
             }
+            record Resumed(int elected, List<String> offline) {}
             return Result.of(
-                            Json.object(
-                                    "elected",
-                                    elected,
-                                    "offline",
-                                    left.stream().map(Object::toString).toList()),
+                            new Resumed(
+                                    elected, left.stream().map(Object::toString).toList()),
                             Amount.past(elected, "leader") + " elected")
                     .then(() -> {
                         if (!left.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.lograft.cli;
 
 import io.lograft.broker.report.ClusterJson;
-import io.lograft.broker.report.Json;
 import io.lograft.cli.broker.BrokerStartCommand;
 import io.lograft.cli.broker.BrokerStopCommand;
 import io.lograft.cli.explain.SafeToStopCommand;
@@ -13,7 +12,7 @@ import io.lograft.client.Lograft;
 import io.lograft.model.AddressText;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -67,8 +66,8 @@ final class BrokerCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             cluster.admin().forgetBroker(brokerId);
-            return Result.of(
-                    Json.object("forgotten", brokerId), "broker " + brokerId + " was removed from the cluster");
+            record Forgotten(int forgotten) {}
+            return Result.of(new Forgotten(brokerId), "broker " + brokerId + " was removed from the cluster");
         }
     }
 
@@ -95,16 +94,26 @@ final class BrokerCommand extends NounCommand {
         }
     }
 
-    private static Map<String, Object> json(BrokerFencing broker) {
-        return Json.object(
-                "brokerId", broker.brokerId(),
-                "address", broker.address(),
-                "state", ClusterJson.state(broker.isFenced(), broker.isDraining()),
-                "brokerEpoch", broker.brokerEpoch(),
-                "leaderCount", broker.leaderCount(),
-                "inSyncCount", broker.inSyncCount(),
-                "sinceMs", broker.since().map(Instant::toEpochMilli).orElse(null),
-                "reason", broker.reason());
+    private record Fencing(
+            int brokerId,
+            String address,
+            String state,
+            long brokerEpoch,
+            int leaderCount,
+            int inSyncCount,
+            Optional<Instant> sinceMs,
+            String reason) {}
+
+    private static Fencing json(BrokerFencing broker) {
+        return new Fencing(
+                broker.brokerId(),
+                broker.address(),
+                ClusterJson.state(broker.isFenced(), broker.isDraining()),
+                broker.brokerEpoch(),
+                broker.leaderCount(),
+                broker.inSyncCount(),
+                broker.since(),
+                broker.reason());
     }
 
     static Table table(ClusterDescription cluster) {

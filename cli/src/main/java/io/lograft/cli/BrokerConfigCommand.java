@@ -1,13 +1,12 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.ClusterJson;
-import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,14 +41,17 @@ final class BrokerConfigCommand extends ClusterVerb {
             description = "Remove a setting that was changed at run time; may be repeated.")
     private List<String> removed = new ArrayList<>();
 
+    private record Shown(int brokerId, List<Operations.Setting> settings) {}
+
+    private record Changed(Optional<Integer> brokerId, Map<String, String> set, List<String> removed) {}
+
     @Override
     protected Result run(CliContext context, Lograft cluster) {
         Operations operations = cluster.admin().operations();
         if (set.isEmpty() && removed.isEmpty()) {
             int shown = brokerId == null ? cluster.admin().describeCluster().answeredBy() : brokerId;
             List<Operations.Setting> settings = operations.brokerSettings(shown);
-            return Result.of(
-                    Json.object("brokerId", shown, "settings", ClusterJson.settings(settings)), table(settings));
+            return Result.of(new Shown(shown, settings), table(settings));
         }
         if (brokerId == null) {
             operations.alterBrokers(set, removed);
@@ -58,7 +60,7 @@ final class BrokerConfigCommand extends ClusterVerb {
         }
         TopicCommand.noteSeconds(context, set);
         return Result.of(
-                Json.object("brokerId", brokerId, "set", set, "removed", removed),
+                new Changed(Optional.ofNullable(brokerId), set, removed),
                 "changed " + (brokerId == null ? "all brokers" : "broker " + brokerId));
     }
 

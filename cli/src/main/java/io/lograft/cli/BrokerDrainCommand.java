@@ -1,11 +1,9 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.BrokerDrain;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.time.Duration;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -88,14 +86,22 @@ final class BrokerDrainCommand extends ClusterVerb {
         }
     }
 
-    private static Map<String, Object> json(BrokerDrain drain, int changed) {
-        return Json.object(
-                "brokerId", drain.brokerId(),
-                "brokerEpoch", drain.brokerEpoch(),
-                "drained", drain.isComplete(),
-                "partitionsChanged", changed,
-                "leadershipsLeft", drain.leadershipsLeft(),
-                "inSyncLeft", drain.inSyncLeft());
+    private record Drained(
+            int brokerId,
+            long brokerEpoch,
+            boolean drained,
+            int partitionsChanged,
+            int leadershipsLeft,
+            int inSyncLeft) {}
+
+    private static Drained json(BrokerDrain drain, int changed) {
+        return new Drained(
+                drain.brokerId(),
+                drain.brokerEpoch(),
+                drain.isComplete(),
+                changed,
+                drain.leadershipsLeft(),
+                drain.inSyncLeft());
     }
 
     private static int left(BrokerDrain drain) {

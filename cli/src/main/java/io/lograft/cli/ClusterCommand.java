@@ -11,12 +11,13 @@ import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.Amount;
 import io.lograft.model.Problem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
 /** {@code cluster …}: the cluster as a whole. */
@@ -64,6 +65,18 @@ final class ClusterCommand extends NounCommand {
             description = "Exit with status 0 if the cluster is healthy, else 1.",
             footer = {"", "Example:", "  lograft cluster health -b host1:7400"})
     static final class Health extends ClusterVerb {
+        private record Verdict(
+                boolean healthy,
+                List<String> troubles,
+                @Json.Flat Described cluster,
+                List<Integer> silentVoters,
+                @Json.Flat ClusterDescription.Gaps gaps,
+                List<WrongClock> wrongClocks,
+                Map<Problem, Instant> sinceMs,
+                List<String> notes) {}
+
+        private record WrongClock(int brokerId, Duration aheadMs) {}
+
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             HealthReport report = HealthReport.ask(cluster.admin());
@@ -75,18 +88,15 @@ final class ClusterCommand extends NounCommand {
             if (context.security().isPresent()) {
                 notes.addAll(HealthReport.notes(cluster.admin()));
             }
-            Map<String, Object> json = Json.object("healthy", troubles.isEmpty(), "troubles", troubles);
-            json.putAll(json(description));
-            json.put("silentVoters", quorum.map(ClusterHealth::silentVoters).orElse(List.of()));
-            json.put("wantedVoterCount", description.gaps().wantedVoterCount());
-            json.put("missingVoters", description.gaps().missingVoters());
-            json.put("unreachableLeaders", description.gaps().unreachableLeaders());
-            json.put("awaitsResume", description.gaps().awaitsResume());
-            json.put("wrongClocks", quorum.map(Health::clocks).orElse(List.of()));
-            Map<Problem, Long> sinceMs = new EnumMap<>(Problem.class);
-            report.since().forEach((problem, time) -> sinceMs.put(problem, time.toEpochMilli()));
-            json.put("sinceMs", sinceMs);
-            json.put("notes", notes);
+            Verdict json = new Verdict(
+                    troubles.isEmpty(),
+                    troubles,
+                    json(description),
+                    quorum.map(ClusterHealth::silentVoters).orElse(List.of()),
+                    description.gaps(),
+                    quorum.map(Health::clocks).orElse(List.of()),
+                    new TreeMap<>(report.since()),
+                    notes);
             return Result.of(json, out -> {
                         if (troubles.isEmpty()) {
                             out.println("healthy: "
@@ -102,36 +112,43 @@ final class ClusterCommand extends NounCommand {
                     });
         }
 
-        private static List<Map<String, Object>> clocks(QuorumDescription quorum) {
+        private static List<WrongClock> clocks(QuorumDescription quorum) {
             return quorum.wrongClocks().stream()
-                    .map(clock -> Json.object(
-                            "brokerId",
-                            clock.brokerId(),
-                            "aheadMs",
-                            clock.ahead().toMillis()))
+                    .map(clock -> new WrongClock(clock.brokerId(), clock.ahead()))
                     .toList();
         }
     }
 
-    private static Map<String, Object> json(ClusterDescription cluster) {
-        return Json.object(
-                "clusterId", cluster.clusterId(),
-                "answeredBy", cluster.answeredBy(),
-                "controllerId", cluster.controllerId(),
-                "metadataVersion", cluster.metadataVersion(),
-                "metadataIndex", cluster.metadataIndex(),
-                "voters", cluster.voters(),
-                "topicCount", cluster.topicCount(),
-                "partitionCount", cluster.partitionCount(),
-                "underReplicatedPartitions", cluster.underReplicatedPartitions(),
-                "offlinePartitions", cluster.offlinePartitions(),
-                "belowMinimumPartitions", cluster.belowMinimumPartitions(),
-                "examples",
-                        Json.object(
-                                "underReplicated", cluster.examples().underReplicated(),
-                                "offline", cluster.examples().offline(),
-                                "belowMinimum", cluster.examples().belowMinimum()),
-                "brokers", cluster.brokers().stream().map(ClusterJson::broker).toList());
+    private record Described(
+            String clusterId,
+            int answeredBy,
+            int controllerId,
+            int metadataVersion,
+            long metadataIndex,
+            List<Integer> voters,
+            int topicCount,
+            int partitionCount,
+            int underReplicatedPartitions,
+            int offlinePartitions,
+            int belowMinimumPartitions,
+            ClusterDescription.Examples examples,
+            List<ClusterJson.Broker> brokers) {}
+
+    private static Described json(ClusterDescription cluster) {
+        return new Described(
+                cluster.clusterId(),
+                cluster.answeredBy(),
+                cluster.controllerId(),
+                cluster.metadataVersion(),
+                cluster.metadataIndex(),
+                cluster.voters(),
+                cluster.topicCount(),
+                cluster.partitionCount(),
+                cluster.underReplicatedPartitions(),
+                cluster.offlinePartitions(),
+                cluster.belowMinimumPartitions(),
+                cluster.examples(),
+                cluster.brokers().stream().map(ClusterJson::broker).toList());
     }
 
     private static String name(int controllerId) {

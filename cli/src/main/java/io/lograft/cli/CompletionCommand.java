@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -20,7 +19,8 @@ final class CompletionCommand implements Callable<Integer> {
     public Integer call() {
         CliContext context = CliContext.of(spec);
         String script = AutoComplete.bash("lograft", spec.root().commandLine());
-        context.print(Result.of(Json.object("script", script), out -> out.print(script)));
+        record Completion(String script) {}
+        context.print(Result.of(new Completion(script), out -> out.print(script)));
         return Main.DONE;
     }
 }

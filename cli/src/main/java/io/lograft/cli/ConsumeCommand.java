@@ -162,11 +162,7 @@ final class ConsumeCommand extends ClusterVerb {
         String ownRack = rack == null ? context.environment().getOrDefault("LOGRAFT_RACK", "") : rack;
         RecordDecoding decoding = decode.decoding(context, cluster);
         try (RecordPrinter printer = new RecordPrinter(
-                context,
-                recordFormat,
-                isDetailed ? RecordFormat::detailedJson : RecordFormat::json,
-                decoding,
-                silenceMax)) {
+                context, recordFormat, isDetailed ? RecordJson::detailed : RecordJson::of, decoding, silenceMax)) {
             if (group == null) {
                 StartOffset unlessTold = isUntilEnd ? StartOffset.BEGINNING : StartOffset.END;
                 PlainReading.Task task = new PlainReading.Task(

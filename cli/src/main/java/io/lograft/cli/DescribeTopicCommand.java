@@ -1,7 +1,6 @@
 package io.lograft.cli;
 
 import io.lograft.broker.report.ClusterJson;
-import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -14,7 +13,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,12 +84,11 @@ final class DescribeTopicCommand extends ClusterVerb {
                     topic -> settings.put(topic.name(), admin.operations().topicSettings(topic.name())));
         }
 
-        List<Map<String, Object>> documents = topics.stream()
-                .map(topic -> withSettings(topic, settings.get(topic.name())))
+        List<TopicJson.Described> documents = topics.stream()
+                .map(topic -> json(topic, Optional.ofNullable(settings.get(topic.name()))))
                 .toList();
-        return Result.of(
-                names.size() == 1 && !isAll ? documents.get(0) : documents,
-                out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name()))));
+        Consumer<ResultStream> text = out -> topics.forEach(topic -> print(out, topic, settings.get(topic.name())));
+        return names.size() == 1 && !isAll ? Result.of(documents.getFirst(), text) : Result.of(documents, text);
     }
 
     private List<TopicDescription.Partition> shown(TopicDescription topic) {
@@ -101,14 +101,6 @@ final class DescribeTopicCommand extends ClusterVerb {
                         || (showsUnderReplicated && partition.isUnderReplicated())
                         || (showsMoving && partition.reassignment().isPresent()))
                 .toList();
-    }
-
-    private Map<String, Object> withSettings(TopicDescription topic, List<Operations.Setting> settings) {
-        Map<String, Object> document = json(topic);
-        if (showsAllSettings) {
-            document.put("settings", ClusterJson.settings(settings));
-        }
-        return document;
     }
 
     private void print(ResultStream out, TopicDescription topic, List<Operations.Setting> settings) {
@@ -172,15 +164,15 @@ final class DescribeTopicCommand extends ClusterVerb {
         return partition.log().map(log -> Long.toString(value.applyAsLong(log))).orElse("-");
     }
 
-    private Map<String, Object> json(TopicDescription topic) {
-        return Json.object(
-                "name", topic.name(),
-                "topicId", topic.id().toString(),
-                "internal", topic.isInternal(),
-                "configs", new TreeMap<>(topic.configs()),
-                "partitions",
-                        shown(topic).stream()
-                                .map(partition -> ClusterJson.partition(topic, partition))
-                                .toList());
+    private TopicJson.Described json(TopicDescription topic, Optional<List<Operations.Setting>> settings) {
+        return new TopicJson.Described(
+                topic.name(),
+                topic.id(),
+                topic.isInternal(),
+                new TreeMap<>(topic.configs()),
+                shown(topic).stream()
+                        .map(partition -> ClusterJson.partition(topic, partition))
+                        .toList(),
+                settings);
     }
 }

@@ -1,13 +1,11 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,23 +65,20 @@ final class ElectLeaderCommand extends ClusterVerb {
         });
     }
 
-    private Map<String, Object> json(List<LeaderElection> elections) {
-        return Json.object(
-                "topic",
+    private TopicJson.Elections json(List<LeaderElection> elections) {
+        return new TopicJson.Elections(
                 topic,
-                "election",
                 isUnclean ? "unclean" : "preferred",
-                "partitions",
                 elections.stream().map(ElectLeaderCommand::json).toList());
     }
 
-    private static Map<String, Object> json(LeaderElection election) {
-        return Json.object(
-                "partition", election.partition(),
-                "held", election.isHeld(),
-                "leader", election.leader(),
-                "leaderEpoch", election.leaderEpoch(),
-                "error", election.refusal().map(why -> why.code().name()).orElse(null),
-                "message", election.refusal().map(LograftException::reason).orElse(null));
+    private static TopicJson.Election json(LeaderElection election) {
+        return new TopicJson.Election(
+                election.partition(),
+                election.isHeld(),
+                election.leader(),
+                election.leaderEpoch(),
+                election.refusal().map(LograftException::code),
+                election.refusal().map(LograftException::reason));
     }
 }

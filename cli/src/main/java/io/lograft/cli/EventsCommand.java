@@ -1,9 +1,9 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,16 +72,9 @@ final class EventsCommand extends ClusterVerb {
     }
 
     private static void print(CliContext context, Operations.Event event) {
+        record Happened(Instant timeMs, long index, String kind, String text) {}
         context.print(Result.of(
-                Json.object(
-                        "timeMs",
-                        event.time().toEpochMilli(),
-                        "index",
-                        event.index(),
-                        "kind",
-                        event.kind(),
-                        "text",
-                        event.text()),
+                new Happened(event.time(), event.index(), event.kind(), event.text()),
                 event.time().truncatedTo(ChronoUnit.SECONDS) + "  " + event.text()));
     }
 }

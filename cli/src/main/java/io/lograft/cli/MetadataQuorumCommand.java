@@ -1,11 +1,10 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Lograft;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.model.InternalTopic;
-import java.util.Map;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code metadata …}: the Raft group that holds the cluster's metadata. */
@@ -32,17 +31,30 @@ final class MetadataQuorumCommand extends NounCommand {
             description = "Show leader, term, indexes, and each voter's progress.",
             footer = {"", "Example:", "  lograft metadata status"})
     static final class Status extends ClusterVerb {
+        private record Quorum(
+                int leaderId, long term, long commitIndex, long appliedIndex, long snapshotIndex, List<Voter> voters) {}
+
+        private record Voter(
+                int brokerId,
+                String address,
+                long matchIndex,
+                long lag,
+                long silentMs,
+                boolean stalled,
+                String directoryId,
+                boolean hasNewDirectory) {}
+
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             QuorumDescription quorum = cluster.admin().describeQuorum();
             return Result.of(
-                    Json.object(
-                            "leaderId", quorum.leaderId(),
-                            "term", quorum.term(),
-                            "commitIndex", quorum.commitIndex(),
-                            "appliedIndex", quorum.appliedIndex(),
-                            "snapshotIndex", quorum.snapshotIndex(),
-                            "voters", quorum.voters().stream().map(Status::json).toList()),
+                    new Quorum(
+                            quorum.leaderId(),
+                            quorum.term(),
+                            quorum.commitIndex(),
+                            quorum.appliedIndex(),
+                            quorum.snapshotIndex(),
+                            quorum.voters().stream().map(Status::json).toList()),
                     out -> {
                         out.println("leader " + (quorum.leaderId() < 0 ? "none" : quorum.leaderId()) + ", term "
                                 + quorum.term() + ", committed " + quorum.commitIndex() + ", applied "
@@ -65,23 +77,15 @@ final class MetadataQuorumCommand extends NounCommand {
                     });
         }
 
-        private static Map<String, Object> json(QuorumDescription.Voter voter) {
-            return Json.object(
-                    "brokerId",
+        private static Voter json(QuorumDescription.Voter voter) {
+            return new Voter(
                     voter.brokerId(),
-                    "address",
                     voter.address(),
-                    "matchIndex",
                     voter.matchIndex(),
-                    "lag",
                     voter.lag(),
-                    "silentMs",
                     voter.silentMs(),
-                    "stalled",
                     voter.isStalled(),
-                    "directoryId",
                     voter.directoryId(),
-                    "hasNewDirectory",
                     voter.hasNewDirectory());
         }
 
@@ -112,7 +116,8 @@ final class MetadataQuorumCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             int version = cluster.admin().operations().upgradeMetadata();
-            return Result.of(Json.object("metadataVersion", version), "the metadata version is " + version)
+            record Upgraded(int metadataVersion) {}
+            return Result.of(new Upgraded(version), "the metadata version is " + version)
                     .then(() -> warnOfTakenNames(context, cluster));
         }
 

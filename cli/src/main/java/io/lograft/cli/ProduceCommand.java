@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Acks;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.ArgGroup;
@@ -217,14 +217,13 @@ final class ProduceCommand extends ClusterVerb {
         });
     }
 
+    private record Produced(
+            String topic, long acknowledged, long failed, long linesRead, Optional<Long> firstFailedLine) {}
+
     private void print(CliContext context, LineReader lines, RecordLines records) {
-        Refusal refusal = firstRefusal.get();
-        context.print(Result.onlyAsDocument(Json.object(
-                "topic", topic,
-                "acknowledged", acknowledged.get(),
-                "failed", failed.get(),
-                "linesRead", lines.count(),
-                "firstFailedLine", refusal == null ? null : refusal.line)));
+        Optional<Long> failedLine = Optional.ofNullable(firstRefusal.get()).map(Refusal::line);
+        context.print(Result.onlyAsDocument(
+                new Produced(topic, acknowledged.get(), failed.get(), lines.count(), failedLine)));
         context.err()
                 .println(Amount.of(acknowledged.get(), "record") + " written to " + topic
                         + (acks == Acks.NONE ? ", not acknowledged" : ""));

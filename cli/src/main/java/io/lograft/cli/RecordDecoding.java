@@ -4,13 +4,14 @@ import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.DecodedPart;
 import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaFormat;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.client.LograftException;
 import io.lograft.model.ErrorCode;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Decodes what {@code consume} prints.
@@ -49,23 +50,40 @@ final class RecordDecoding {
         return bytes == null ? new byte[0] : bytes;
     }
 
-    /** Adds fields to a record's JSON. The fields with its bytes stay. */
-    void addTo(Map<String, Object> json, ConsumerRecord record) {
+    /** A record's JSON with what its schemas make of it. The fields with its bytes stay. */
+    Record addTo(RecordJson json, ConsumerRecord record) {
         if (decoder == null) {
-            return;
+            return json;
         }
-        for (RecordPart part : RecordPart.values()) {
-            switch (decode(part, record)) {
-                case DecodedPart.Decoded decoded -> {
-                    json.put(name(part) + "Decoded", new Json.Verbatim(decoded.json()));
-                    json.put(
-                            name(part) + "Schema",
-                            Json.object(
-                                    "id", decoded.schemaId(), "format", decoded.format(), "type", decoded.typeName()));
-                }
-                case DecodedPart.Undecoded undecoded -> json.put(name(part) + "DecodeError", undecoded.reason());
-                case DecodedPart.Plain _ -> {}
-            }
+        Reading key = Reading.of(decode(RecordPart.KEY, record));
+        Reading value = Reading.of(decode(RecordPart.VALUE, record));
+        return new DecodedJson(json, key.json, key.schema, key.error, value.json, value.schema, value.error);
+    }
+
+    private record DecodedJson(
+            @Json.Flat RecordJson bytes,
+            @Json.IfPresent Optional<Json.Verbatim> keyDecoded,
+            @Json.IfPresent Optional<Schema> keySchema,
+            @Json.IfPresent Optional<String> keyDecodeError,
+            @Json.IfPresent Optional<Json.Verbatim> valueDecoded,
+            @Json.IfPresent Optional<Schema> valueSchema,
+            @Json.IfPresent Optional<String> valueDecodeError) {}
+
+    private record Schema(String id, SchemaFormat format, String type) {}
+
+    /** What became of a key or a value. */
+    private record Reading(Optional<Json.Verbatim> json, Optional<Schema> schema, Optional<String> error) {
+        static Reading of(DecodedPart part) {
+            return switch (part) {
+                case DecodedPart.Decoded decoded ->
+                    new Reading(
+                            Optional.of(new Json.Verbatim(decoded.json())),
+                            Optional.of(new Schema(decoded.schemaId(), decoded.format(), decoded.typeName())),
+                            Optional.empty());
+                case DecodedPart.Undecoded why ->
+                    new Reading(Optional.empty(), Optional.empty(), Optional.of(why.reason()));
+                case DecodedPart.Plain _ -> new Reading(Optional.empty(), Optional.empty(), Optional.empty());
+            };
         }
     }
 

@@ -1,19 +1,14 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.format.RecordPart;
 import io.lograft.client.ConsumerRecord;
 import io.lograft.record.RecordHeader;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 
 /**
  * How a record is printed: a text with {@code %t} topic, {@code %p} partition, {@code %o} offset, {@code %k} key,
@@ -21,7 +16,7 @@ import java.util.Map;
  * %h} headers, {@code %%} a percent sign, and the escapes {@code \n}, {@code \t} and {@code \\}. Keys and values are
  * printed byte for byte, unless they are decoded. Ends each record with a line feed, unless the text does so itself.
  */
-public final class RecordFormat {
+final class RecordFormat {
     /** Always with three digits below the second, so that lines are aligned. */
     private static final DateTimeFormatter DATE_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
@@ -86,54 +81,6 @@ public final class RecordFormat {
             out.writeBytes(header.value() == null ? new byte[0] : header.value());
         }
         return out.toByteArray();
-    }
-
-    /**
-     * The record as a JSON object. Bytes that are no UTF-8 text stand in {@code keyBase64} or {@code valueBase64}, with
-     * null under the plain name.
-     */
-    public static Map<String, Object> json(ConsumerRecord record) {
-        Map<String, Object> json = Json.object(
-                "topic", record.topic(),
-                "partition", record.partition(),
-                "offset", record.offset(),
-                "timestampMs", record.timestampMs());
-        putBytes(json, "key", record.key());
-        putBytes(json, "value", record.value());
-        json.put("headers", record.headers().stream().map(RecordFormat::json).toList());
-        return json;
-    }
-
-    /** The same with the fields of its batch. */
-    static Map<String, Object> detailedJson(ConsumerRecord record) {
-        Map<String, Object> json = json(record);
-        json.put("timestampType", record.isLogAppendTime() ? "LogAppendTime" : "CreateTime");
-        json.put("leaderEpoch", record.leaderEpoch());
-        return json;
-    }
-
-    private static Map<String, Object> json(RecordHeader header) {
-        Map<String, Object> json = Json.object("key", header.key());
-        putBytes(json, "value", header.value());
-        return json;
-    }
-
-    private static void putBytes(Map<String, Object> json, String name, byte[] bytes) {
-        if (bytes == null) {
-            json.put(name, null);
-            return;
-        }
-        try {
-            json.put(
-                    name,
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(bytes))
-                            .toString());
-        } catch (CharacterCodingException e) {
-            json.put(name, null);
-            json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
-        }
     }
 
     private static byte[] utf8(String text) {

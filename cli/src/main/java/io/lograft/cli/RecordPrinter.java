@@ -6,7 +6,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
 /** Prints records, and knows whether the output has a reader. */
@@ -16,7 +15,7 @@ final class RecordPrinter implements AutoCloseable {
 
     private final CliContext context;
     private final RecordFormat format;
-    private final Function<ConsumerRecord, Map<String, Object>> json;
+    private final Function<ConsumerRecord, RecordJson> json;
     private final RecordDecoding decoding;
     private final OutputWatch watch = new OutputWatch();
     private final ByteArrayOutputStream lines = new ByteArrayOutputStream();
@@ -35,7 +34,7 @@ final class RecordPrinter implements AutoCloseable {
     RecordPrinter(
             CliContext context,
             RecordFormat format,
-            Function<ConsumerRecord, Map<String, Object>> json,
+            Function<ConsumerRecord, RecordJson> json,
             RecordDecoding decoding,
             Duration silenceMax) {
         this.decoding = decoding;
@@ -74,8 +73,7 @@ final class RecordPrinter implements AutoCloseable {
         if (context.tool().records().isPresent()) {
             lines.writeBytes(context.tool().records().get().apply(record));
         } else if (context.isJson()) {
-            Map<String, Object> fields = json.apply(record);
-            decoding.addTo(fields, record);
+            Record fields = decoding.addTo(json.apply(record), record);
             lines.writeBytes(Json.write(fields).getBytes(StandardCharsets.UTF_8));
             lines.write('\n');
         } else {

@@ -11,9 +11,7 @@ import io.lograft.model.Amount;
 import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,6 +22,36 @@ final class RestoreCommands {
     private static final String REUSED_OFFSETS =
             "the offsets after each end are used again, so a named producer that takes"
                     + " its sequences from them needs a new name";
+
+    private record TopicOutcome(@Json.Flat TopicRow topic, List<RiskWords.Risk> groupsAtRisk, List<String> notes) {}
+
+    private record ClusterOutcome(
+            boolean executed,
+            String sourceClusterId,
+            boolean takenOver,
+            Optional<Backup> backup,
+            List<String> notes,
+            List<RiskWords.Risk> groupsAtRisk) {}
+
+    private record Backup(
+            Instant metadataSavedMs,
+            Optional<Instant> offsetsSavedMs,
+            List<TopicRow> topics,
+            int userCount,
+            int aclCount,
+            int quotaCount,
+            int groupCount,
+            int queueCount) {}
+
+    private record TopicRow(
+            String name,
+            TopicId topicId,
+            int partitionCount,
+            int replicationFactor,
+            int emptyPartitionCount,
+            long sizeBytes,
+            Optional<Instant> oldestEndMs,
+            Optional<Instant> newestEndMs) {}
 
     private RestoreCommands() {}
 
@@ -67,9 +95,7 @@ final class RestoreCommands {
                     .restoreTopicAs(
                             name, Optional.ofNullable(id).map(TopicId::parse), newName == null ? name : newName);
             RestoredTopic topic = report.topic();
-            Map<String, Object> json = new LinkedHashMap<>(json(topic));
-            json.put("groupsAtRisk", RiskWords.json(report.groupsAtRisk()));
-            json.put("notes", report.notes());
+            TopicOutcome json = new TopicOutcome(json(topic), RiskWords.json(report.groupsAtRisk()), report.notes());
             return Result.of(json, out -> {
                 out.println("restored topic " + name + (topic.name().equals(name) ? "" : " as " + topic.name()));
                 out.print(table(List.of(topic)));
@@ -123,18 +149,12 @@ final class RestoreCommands {
                     ? restores.restoreCluster(
                             url, takesOver ? RestoreAdmin.SourceObjects.TAKE_OVER : RestoreAdmin.SourceObjects.KEEP)
                     : restores.planClusterRestore(url);
-            Map<String, Object> json = Json.object(
-                    "executed",
+            ClusterOutcome json = new ClusterOutcome(
                     isMeant,
-                    "sourceClusterId",
                     restored.sourceClusterId(),
-                    "takenOver",
                     restored.isTakenOver(),
-                    "backup",
-                    restored.contents().map(RestoreCommands::json).orElse(null),
-                    "notes",
+                    restored.contents().map(RestoreCommands::json),
                     restored.notes(),
-                    "groupsAtRisk",
                     RiskWords.json(restored.groupsAtRisk()));
             return Result.of(json, out -> {
                 restored.contents().ifPresent(contents -> print(restored.sourceClusterId(), contents, out));
@@ -157,17 +177,16 @@ final class RestoreCommands {
         }
     }
 
-    private static Map<String, Object> json(BackupContents contents) {
-        return Json.object(
-                "metadataSavedMs", contents.metadataSaved().toEpochMilli(),
-                "offsetsSavedMs",
-                        contents.offsetsSaved().map(Instant::toEpochMilli).orElse(null),
-                "topics", contents.topics().stream().map(RestoreCommands::json).toList(),
-                "userCount", contents.userCount(),
-                "aclCount", contents.aclCount(),
-                "quotaCount", contents.quotaCount(),
-                "groupCount", contents.groupCount(),
-                "queueCount", contents.queueCount());
+    private static Backup json(BackupContents contents) {
+        return new Backup(
+                contents.metadataSaved(),
+                contents.offsetsSaved(),
+                contents.topics().stream().map(RestoreCommands::json).toList(),
+                contents.userCount(),
+                contents.aclCount(),
+                contents.quotaCount(),
+                contents.groupCount(),
+                contents.queueCount());
     }
 
     private static void print(String source, BackupContents contents, ResultStream out) {
@@ -208,15 +227,15 @@ final class RestoreCommands {
                         Math.max(0, Duration.between(time, Instant.now()).toSeconds())) + " ago";
     }
 
-    private static Map<String, Object> json(RestoredTopic topic) {
-        return Json.object(
-                "name", topic.name(),
-                "topicId", topic.id().toString(),
-                "partitionCount", topic.partitionCount(),
-                "replicationFactor", topic.replicationFactor(),
-                "emptyPartitionCount", topic.emptyPartitionCount(),
-                "sizeBytes", topic.sizeBytes(),
-                "oldestEndMs", topic.oldestEnd().map(Instant::toEpochMilli).orElse(null),
-                "newestEndMs", topic.newestEnd().map(Instant::toEpochMilli).orElse(null));
+    private static TopicRow json(RestoredTopic topic) {
+        return new TopicRow(
+                topic.name(),
+                topic.id(),
+                topic.partitionCount(),
+                topic.replicationFactor(),
+                topic.emptyPartitionCount(),
+                topic.sizeBytes(),
+                topic.oldestEnd(),
+                topic.newestEnd());
     }
 }

@@ -1,7 +1,7 @@
 package io.lograft.cli;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.lograft.broker.report.Json;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -9,45 +9,63 @@ import java.util.function.Consumer;
  * What a command has to tell. The command does not know how it is shown: {@link OutputFormat} prints the text or the
  * document, and Kafka's tools print the document in Kafka's format.
  *
- * @param document for programs, of maps (in their iteration order), lists, strings, numbers, booleans and null
+ * @param document for programs: a record or a list of records, which {@link Json} writes
  * @param text prints it for a person
- * @param details values that Kafka's format needs, and that are no part of the document
  * @param afterwards runs once the result is printed; it adds notes, or throws if the result means failure
  */
-public record Result(
-        Optional<Object> document, Consumer<ResultStream> text, Map<String, Object> details, Runnable afterwards) {
+public record Result(Optional<Object> document, Consumer<ResultStream> text, Runnable afterwards) {
     /** Of a command that has printed as it went along. */
     public static final Result NONE = onlyAsText(out -> {});
 
-    public static Result of(Object document, Consumer<ResultStream> text) {
-        return new Result(Optional.of(document), text, Map.of(), () -> {});
+    /** The document of a command that has deleted something, which is null if there was nothing to delete. */
+    public record Deleted(Optional<String> deleted) {
+        public Deleted(String name) {
+            this(Optional.of(name));
+        }
     }
 
-    public static Result of(Object document, String line) {
+    public static Result of(Record document, Consumer<ResultStream> text) {
+        return new Result(Optional.of(document), text, () -> {});
+    }
+
+    public static Result of(Record document, String line) {
         return of(document, out -> out.println(line));
     }
 
-    public static Result of(Object document, Table table) {
+    public static Result of(Record document, Table table) {
         return of(document, out -> out.print(table));
     }
 
+    public static Result of(List<? extends Record> rows, Consumer<ResultStream> text) {
+        return new Result(Optional.of(rows), text, () -> {});
+    }
+
+    public static Result of(List<? extends Record> rows, Table table) {
+        return of(rows, out -> out.print(table));
+    }
+
     public static Result onlyAsText(Consumer<ResultStream> text) {
-        return new Result(Optional.empty(), text, Map.of(), () -> {});
+        return new Result(Optional.empty(), text, () -> {});
     }
 
-    public static Result onlyAsDocument(Object document) {
+    public static Result onlyAsDocument(Record document) {
         return of(document, out -> {});
-    }
-
-    /** The same with another detail. */
-    public Result with(String name, Object value) {
-        Map<String, Object> more = new HashMap<>(details);
-        more.put(name, value);
-        return new Result(document, text, more, afterwards);
     }
 
     /** The same with this as {@link #afterwards}. */
     public Result then(Runnable next) {
-        return new Result(document, text, details, next);
+        return new Result(document, text, next);
+    }
+
+    /** The document, for a caller that knows which command it has run. */
+    public <D extends Record> D as(Class<D> type) {
+        return type.cast(document.orElseThrow());
+    }
+
+    /** The same for a command whose document is a list, or may be one. */
+    public <D extends Record> List<D> rows(Class<D> type) {
+        return document.orElseThrow() instanceof List<?> rows
+                ? rows.stream().map(type::cast).toList()
+                : List.of(as(type));
     }
 }

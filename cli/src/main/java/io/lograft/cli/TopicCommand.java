@@ -1,6 +1,5 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueGroups;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.client.Lograft;
@@ -78,17 +77,17 @@ final class TopicCommand extends NounCommand {
         protected Result run(CliContext context, Lograft cluster) {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
-                return Result.of(json(existing.get()), "topic " + name + " exists already")
-                        .with("created", false);
+                return Result.of(
+                        new TopicJson.Created(TopicJson.Listed.of(existing.get()), false),
+                        "topic " + name + " exists already");
             }
             TopicListing created = cluster.admin().createTopic(newTopic());
             noteSeconds(context, configs);
             return Result.of(
-                            json(created),
+                            new TopicJson.Created(TopicJson.Listed.of(created), true),
                             "created topic " + created.name() + " with "
                                     + Amount.of(created.partitionCount(), "partition") + " of "
                                     + Amount.of(created.replicationFactor(), "replica"))
-                    .with("created", true)
                     .then(() -> {
                         if (!created.warning().isEmpty()) {
                             context.err().println("warning: " + created.warning());
@@ -119,7 +118,7 @@ final class TopicCommand extends NounCommand {
             List<TopicListing> topics = cluster.admin().listTopics();
             Table table = new Table("NAME", "PARTITIONS", "REPLICAS");
             topics.forEach(topic -> table.row(topic.name(), topic.partitionCount(), topic.replicationFactor()));
-            return Result.of(topics.stream().map(TopicCommand::json).toList(), table);
+            return Result.of(topics.stream().map(TopicJson.Listed::of).toList(), table);
         }
     }
 
@@ -151,7 +150,7 @@ final class TopicCommand extends NounCommand {
             }
             TopicListing topic = cluster.admin().alterTopic(name, configs, removed);
             noteSeconds(context, configs);
-            return Result.of(json(topic), "changed topic " + topic.name());
+            return Result.of(TopicJson.Listed.of(topic), "changed topic " + topic.name());
         }
     }
 
@@ -179,7 +178,7 @@ final class TopicCommand extends NounCommand {
             TopicPartition asked = CliContext.partition(name, partition);
             long logStart = cluster.admin().deleteRecords(Map.of(asked, before)).getOrDefault(asked, -1L);
             return Result.of(
-                    Json.object("topic", name, "partition", partition, "logStart", logStart),
+                    new TopicJson.LogStart(name, partition, logStart),
                     name + "-" + partition + " starts at offset " + logStart);
         }
     }
@@ -203,7 +202,7 @@ final class TopicCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             TopicListing topic = cluster.admin().addPartitions(name, count);
-            return Result.of(json(topic), out -> {
+            return Result.of(TopicJson.Listed.of(topic), out -> {
                         out.println("topic " + topic.name() + " has " + Amount.of(topic.partitionCount(), "partition"));
                         context.err()
                                 .println(
@@ -250,7 +249,7 @@ final class TopicCommand extends NounCommand {
                 cluster.admin().deleteTopic(name);
             }
             return Result.of(
-                            Json.object("deleted", isGone ? null : name),
+                            new Result.Deleted(isGone ? Optional.empty() : Optional.of(name)),
                             isGone ? "there is no topic " + name : "deleted topic " + name)
                     .then(() -> {
                         if (isRestorable) {
@@ -286,14 +285,5 @@ final class TopicCommand extends NounCommand {
     static void noteSeconds(CliContext context, Map<String, String> configs) {
         configs.forEach((key, value) -> SettingUnit.secondsNote(key, value)
                 .ifPresent(note -> context.err().println("note: " + note)));
-    }
-
-    private static Map<String, Object> json(TopicListing topic) {
-        return Json.object(
-                "name", topic.name(),
-                "topicId", topic.id().toString(),
-                "partitionCount", topic.partitionCount(),
-                "replicationFactor", topic.replicationFactor(),
-                "internal", topic.isInternal());
     }
 }

@@ -1,13 +1,11 @@
 package io.lograft.cli;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.ErrorCode;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -108,7 +106,7 @@ final class VoterCommands {
         /** Tells the new state of the broker, and what the operator has to do next. */
         final Result changed(QuorumDescription.Change change, String state) {
             int count = change.voters().size();
-            return Result.of(json(change), out -> {
+            return Result.of(change, out -> {
                 out.println("broker " + id + " is " + state);
                 out.println(
                         count % 2 == 0
@@ -150,7 +148,7 @@ final class VoterCommands {
             QuorumDescription.Change change = id == null
                     ? cluster.admin().transferMetadataLeadership(timeout)
                     : cluster.admin().transferMetadataLeadership(id, timeout);
-            return Result.of(json(change), "the controller is broker " + change.leaderId());
+            return Result.of(change, "the controller is broker " + change.leaderId());
         }
     }
 
@@ -193,14 +191,11 @@ final class VoterCommands {
         protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
             Admin admin = cluster.admin();
             boolean isReplaced = carryOut(context, admin, "replacing", admin::replaceVoterAsync);
+            record Replacement(int brokerId, boolean replaced) {}
             return Result.of(
-                    Json.object("brokerId", id, "replaced", isReplaced),
+                    new Replacement(id, isReplaced),
                     "voter " + id + (isReplaced ? " was replaced, and votes again" : " works; nothing was changed"));
         }
-    }
-
-    private static Map<String, Object> json(QuorumDescription.Change change) {
-        return Json.object("leaderId", change.leaderId(), "voters", change.voters());
     }
 
     private static Duration checkedTimeout(CommandSpec spec, int seconds) {

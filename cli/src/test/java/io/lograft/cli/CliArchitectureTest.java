@@ -14,7 +14,8 @@ import java.util.ServiceLoader;
 @AnalyzeClasses(packages = "io.lograft.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CliArchitectureTest {
     private static final String REPORT = "io.lograft.broker.report";
-    private static final String SCHEMA = "io.lograft.broker..schema";
+    private static final String SCHEMA = "io.lograft.broker..schema..";
+    private static final String TEXT = "io.lograft.broker.text";
 
     @ArchTest
     static final ArchRule NO_CLASS_IS_FOUND_BY_ITS_NAME = noClasses()
@@ -31,7 +32,7 @@ final class CliArchitectureTest {
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
                     .and(JavaClass.Predicates.resideOutsideOfPackages(
-                            REPORT, SCHEMA, "io.lograft.broker.app.logging")));
+                            REPORT, TEXT, SCHEMA, "io.lograft.broker.app.logging")));
 
     @ArchTest
     static final ArchRule COMMANDS_USE_THE_PUBLIC_API = classes()
@@ -51,6 +52,7 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli..",
                     REPORT,
+                    TEXT,
                     SCHEMA,
                     "io.lograft.client",
                     "io.lograft.client.group",
@@ -84,9 +86,13 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli",
                     "io.lograft.cli.kafka",
+                    "io.lograft.cli.group",
+                    "io.lograft.cli.perf",
+                    "io.lograft.cli.reassign",
                     "io.lograft.cli.security",
                     "io.lograft.broker.app.logging",
                     REPORT,
+                    TEXT,
                     "io.lograft.client",
                     "io.lograft.client.group",
                     "io.lograft.model",
@@ -127,6 +133,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli",
                     "io.lograft.cli.migration..",
                     REPORT,
+                    TEXT,
                     "io.lograft.client",
                     "io.lograft.client.group",
                     "io.lograft.model",
@@ -145,6 +152,7 @@ final class CliArchitectureTest {
                     "io.lograft.cli.kubernetes",
                     "io.lograft.cli.security",
                     REPORT,
+                    TEXT,
                     "io.lograft.client",
                     "io.lograft.client.tls",
                     "io.lograft.model",

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +38,8 @@ class MainTest {
 
     @Test
     void jsonHasFieldsInOrderAndEscapes() {
-        assertThat(Json.write(Json.object("b", 1, "a", List.of("x\"y", true), "n", null)))
+        record Sample(int b, List<?> a, Optional<String> n) {}
+        assertThat(Json.write(new Sample(1, List.of("x\"y", true), Optional.empty())))
                 .isEqualTo("{\"b\":1,\"a\":[\"x\\\"y\",true],\"n\":null}");
     }
 

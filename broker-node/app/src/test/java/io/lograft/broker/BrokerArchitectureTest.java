@@ -54,7 +54,8 @@ final class BrokerArchitectureTest {
                     "java.util.stream",
                     "java.util.zip")
             .or(JavaClass.Predicates.resideInAnyPackage(packages("log.config log.compact remote.format remote.store")))
-            .or(JavaClass.Predicates.simpleName("ReplicaSpec"));
+            .or(JavaClass.Predicates.simpleName("ReplicaSpec"))
+            .or(HasName.Predicates.nameMatching(".*\\.report\\.Json(\\$.*)?"));
 
     // ---- purity
 

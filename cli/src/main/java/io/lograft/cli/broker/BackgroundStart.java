@@ -144,10 +144,10 @@ final class BackgroundStart {
         int brokerId = config.brokerId().value();
         String address = config.network().advertised().toString();
         long pid = process.pid();
+        record Ready(int brokerId, String address, long pid, String output) {}
         out.println(
                 isJson
-                        ? Json.write(Json.object(
-                                "brokerId", brokerId, "address", address, "pid", pid, "output", output.toString()))
+                        ? Json.write(new Ready(brokerId, address, pid, output.toString()))
                         : "broker " + brokerId + " is ready at " + address + " (process " + pid + ", output in "
                                 + output + ")");
     }

@@ -303,9 +303,10 @@ public final class BrokerMain {
             Thread.sleep(POLL_MS);
         }
         int brokerId = config.brokerId().value();
+        record Stopped(int brokerId, long pid, boolean stopped) {}
         out.println(
                 arguments.isJson()
-                        ? Json.write(Json.object("brokerId", brokerId, "pid", process.pid(), "stopped", true))
+                        ? Json.write(new Stopped(brokerId, process.pid(), true))
                         : "broker " + brokerId + " has stopped (process " + process.pid() + ")");
         return 0;
     }

@@ -1,6 +1,5 @@
 package io.lograft.cli.diagnostics;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.NounCommand;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -49,12 +49,9 @@ public final class DebugCommand extends NounCommand {
             Bundle bundle = new BundleGathering(context, cluster).gather();
             byte[] zip = bundle.zip(folder);
             OwnerFile.write(file, zip);
+            record Written(String file, int bytes, List<Integer> brokers, List<String> missing) {}
             return Result.of(
-                            Json.object(
-                                    "file", file.toString(),
-                                    "bytes", zip.length,
-                                    "brokers", bundle.brokers(),
-                                    "missing", bundle.missing()),
+                            new Written(file.toString(), zip.length, bundle.brokers(), bundle.missing()),
                             "wrote " + file + ", " + Amount.of(zip.length, "byte") + ", with "
                                     + Amount.of(bundle.brokers().size(), "broker") + " ("
                                     + Table.numbers(bundle.brokers()) + ")")

@@ -1,7 +1,6 @@
 package io.lograft.cli.diagnostics;
 
 import io.lograft.broker.report.ClientJson;
-import io.lograft.broker.report.Json;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * One screen of {@code cluster top}. Pure.
@@ -30,6 +30,19 @@ record TopView(
     /** The lag and the committed records per second are null while they are not known. */
     record GroupRow(String name, int memberCount, Long lag, Double recordsRate) {}
 
+    private record Screen(
+            Instant timeMs,
+            List<TopicRates> topics,
+            List<ClientJson.Client> clients,
+            List<GroupRates> groups,
+            List<String> warnings) {}
+
+    private record TopicRates(
+            String topic, double producedRecordsRate, double producedBytesRate, double fetchedBytesRate) {}
+
+    private record GroupRates(
+            String group, int memberCount, Optional<Long> lag, Optional<Double> committedRecordsRate) {}
+
     /** With so many rows in each table. */
     Result result(int rows) {
         List<Map.Entry<String, Operations.Load>> topTopics = topics.entrySet().stream()
@@ -44,15 +57,14 @@ record TopView(
                         .thenComparingLong(group -> -Objects.requireNonNullElse(group.lag(), 0L)))
                 .limit(rows)
                 .toList();
-        Map<String, Object> json = Json.object(
-                "timeMs", time.toEpochMilli(),
-                "topics",
-                        topTopics.stream()
-                                .map(topic -> json(topic.getKey(), topic.getValue()))
-                                .toList(),
-                "clients", topClients.stream().map(ClientJson::client).toList(),
-                "groups", topGroups.stream().map(TopView::json).toList(),
-                "warnings", warnings);
+        Screen json = new Screen(
+                time,
+                topTopics.stream()
+                        .map(topic -> json(topic.getKey(), topic.getValue()))
+                        .toList(),
+                topClients.stream().map(ClientJson::client).toList(),
+                topGroups.stream().map(TopView::json).toList(),
+                warnings);
         return Result.of(json, out -> {
             printTotals(out);
             for (Table table : List.of(topicTable(topTopics), clientTable(topClients), groupTable(topGroups))) {
@@ -101,19 +113,15 @@ record TopView(
         return table;
     }
 
-    private static Map<String, Object> json(String topic, Operations.Load load) {
-        return Json.object(
-                "topic", topic,
-                "producedRecordsRate", load.producedRecordsRate(),
-                "producedBytesRate", load.producedBytesRate(),
-                "fetchedBytesRate", load.fetchedBytesRate());
+    private static TopicRates json(String topic, Operations.Load load) {
+        return new TopicRates(topic, load.producedRecordsRate(), load.producedBytesRate(), load.fetchedBytesRate());
     }
 
-    private static Map<String, Object> json(GroupRow group) {
-        return Json.object(
-                "group", group.name(),
-                "memberCount", group.memberCount(),
-                "lag", group.lag(),
-                "committedRecordsRate", group.recordsRate());
+    private static GroupRates json(GroupRow group) {
+        return new GroupRates(
+                group.name(),
+                group.memberCount(),
+                Optional.ofNullable(group.lag()),
+                Optional.ofNullable(group.recordsRate()));
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.explain;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -49,12 +48,12 @@ public final class SafeToStopCommand implements Callable<Integer> {
                         "not all topics and their settings were shown; this command needs the role viewer");
             }
             List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum());
-            context.print(Result.of(
-                    Json.object("brokerId", broker, "safe", troubles.isEmpty(), "troubles", troubles), out -> {
-                        if (troubles.isEmpty()) {
-                            out.println("broker " + broker + " can be stopped: clients would notice nothing");
-                        }
-                    }));
+            record Safety(int brokerId, boolean safe, List<String> troubles) {}
+            context.print(Result.of(new Safety(broker, troubles.isEmpty(), troubles), out -> {
+                if (troubles.isEmpty()) {
+                    out.println("broker " + broker + " can be stopped: clients would notice nothing");
+                }
+            }));
 
             if (!troubles.isEmpty()) {
                 throw new CliFailure(

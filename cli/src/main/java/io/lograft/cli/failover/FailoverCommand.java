@@ -15,7 +15,6 @@ import io.lograft.client.Producer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -208,14 +207,17 @@ public final class FailoverCommand implements Callable<Integer> {
                 "HEAL P99 MS",
                 "HEAL MAX MS");
 
+        private record Measured(
+                String event, int run, @Json.Flat Trial.Measures measures) {}
+
+        private record Failed(String event, int run, String error) {}
+
         private Report(CliContext context) {
             this.context = context;
         }
 
         private void outcome(int run, FailoverEvent event, Trial.Outcome outcome) {
-            Map<String, Object> document = head(run, event);
-            document.putAll(outcome.json());
-            context.print(Result.of(document, out -> {
+            context.print(Result.of(new Measured(event.toString(), run, outcome.json()), out -> {
                 context.err()
                         .println("run " + run + ", " + event + ": writable after "
                                 + ms(outcome.strike().longestGapMs()) + " ms");
@@ -235,16 +237,10 @@ public final class FailoverCommand implements Callable<Integer> {
         }
 
         private void failure(int run, FailoverEvent event, String message) {
-            Map<String, Object> document = head(run, event);
-            document.put("error", message);
-            context.print(Result.of(document, out -> {
+            context.print(Result.of(new Failed(event.toString(), run, message), out -> {
                 context.err().println("run " + run + ", " + event + " FAILED: " + message);
                 table.row(run, event, "-", "FAILED", "-", "-", "-", "-", "-", "-");
             }));
-        }
-
-        private static Map<String, Object> head(int run, FailoverEvent event) {
-            return new LinkedHashMap<>(Json.object("event", event.toString(), "run", run));
         }
 
         private void end() {

@@ -5,8 +5,8 @@ import io.lograft.cli.CliFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * One event under a load: waits for a calm cluster, strikes, waits until all partitions take records again, heals, and
@@ -50,31 +50,47 @@ final class Trial {
             return strike.failed() + strike.undecided() + (heal == null ? 0 : heal.failed() + heal.undecided());
         }
 
-        Map<String, Object> json() {
-            Map<String, Object> document =
-                    new LinkedHashMap<>(Json.object("victim", victim, "at", at.toString(), "tookMs", strikeMs));
-            document.putAll(figures(strike));
-            document.put("heal", heal == null ? null : figures(heal));
-            document.put("inSyncMs", inSyncMs);
-            return document;
+        Measures json() {
+            return new Measures(
+                    victim,
+                    at.toString(),
+                    strikeMs,
+                    phase(strike),
+                    Optional.ofNullable(heal).map(Outcome::phase),
+                    Optional.ofNullable(inSyncMs));
         }
 
-        private static Map<String, Object> figures(Window.Figures figures) {
-            return Json.object(
-                    "writableAfterMs", figures.longestGapMs(),
-                    "stalls", figures.stalls().stream().map(Outcome::stall).toList(),
-                    "records", figures.records(),
-                    "failed", figures.failed() + figures.undecided(),
-                    "firstFailure", figures.firstFailure(),
-                    "p50Ms", figures.p50Ms(),
-                    "p99Ms", figures.p99Ms(),
-                    "maxMs", figures.maxMs());
-        }
-
-        private static Map<String, Object> stall(Window.Stall stall) {
-            return Json.object("partition", stall.partition(), "fromMs", stall.fromMs(), "ms", stall.ms());
+        private static Phase phase(Window.Figures figures) {
+            return new Phase(
+                    figures.longestGapMs(),
+                    figures.stalls(),
+                    figures.records(),
+                    figures.failed() + figures.undecided(),
+                    Optional.ofNullable(figures.firstFailure()),
+                    figures.p50Ms(),
+                    figures.p99Ms(),
+                    figures.maxMs());
         }
     }
+
+    /** An outcome as JSON. */
+    record Measures(
+            String victim,
+            String at,
+            double tookMs,
+            @Json.Flat Phase strike,
+            Optional<Phase> heal,
+            Optional<Double> inSyncMs) {}
+
+    record Phase(
+            double writableAfterMs,
+            List<Window.Stall> stalls,
+            long records,
+            long failed,
+            Optional<String> firstFailure,
+            double p50Ms,
+            double p99Ms,
+            double maxMs) {}
 
     Outcome run(Choice choice) throws IOException, InterruptedException {
         observer.awaitSettled(SETTLED_MAX);

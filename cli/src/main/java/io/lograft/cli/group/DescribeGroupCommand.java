@@ -1,6 +1,5 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueGroups;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
@@ -37,7 +36,7 @@ final class DescribeGroupCommand extends ClusterVerb {
         if (QueueGroups.isQueue(described.kind())) {
             throw QueueGroups.refusal(described.groupId(), "describe");
         }
-        return Result.of(json(described), out -> print(out, described));
+        return Result.of(GroupJson.Described.of(described, lag(described)), out -> print(out, described));
     }
 
     private static void print(ResultStream out, GroupDescription group) {
@@ -128,56 +127,5 @@ final class DescribeGroupCommand extends ClusterVerb {
 
     private static String time(Optional<Instant> time) {
         return time.map(t -> t.truncatedTo(ChronoUnit.SECONDS).toString()).orElse("-");
-    }
-
-    private static Map<String, Object> json(GroupDescription group) {
-        return Json.object(
-                "group", group.groupId(),
-                "state", group.state(),
-                "kind", group.kind(),
-                "assignor", group.assignor().isEmpty() ? null : group.assignor(),
-                "epoch", group.epoch(),
-                "coordinator", group.coordinator().brokerId(),
-                "coordinatorAddress", group.coordinator().address(),
-                "members",
-                        group.members().stream().map(DescribeGroupCommand::json).toList(),
-                "partitions",
-                        group.partitions().stream()
-                                .map(DescribeGroupCommand::json)
-                                .toList(),
-                "lag", orNull(lag(group)));
-    }
-
-    private static Map<String, Object> json(GroupDescription.Member member) {
-        return Json.object(
-                "memberId", member.memberId(),
-                "instanceId", member.instanceId().orElse(null),
-                "clientId", member.clientId(),
-                "host", member.host(),
-                "epoch", member.epoch(),
-                "joinedMs", member.joined().map(Instant::toEpochMilli).orElse(null),
-                "partitions",
-                        member.partitions().stream()
-                                .map(partition ->
-                                        Json.object("topic", partition.topic(), "partition", partition.partition()))
-                                .toList());
-    }
-
-    private static Map<String, Object> json(GroupDescription.Partition partition) {
-        return Json.object(
-                "topic", partition.topicPartition().topic(),
-                "partition", partition.topicPartition().partition(),
-                "committed", orNull(partition.committed()),
-                "logEnd", orNull(partition.logEnd()),
-                "lag", orNull(partition.lag()),
-                "lagSeconds",
-                        partition.lagTime().map(age -> age.toMillis() / 1000.0).orElse(null),
-                "memberId", partition.memberId().orElse(null),
-                "ownedSinceMs",
-                        partition.ownedSince().map(Instant::toEpochMilli).orElse(null));
-    }
-
-    static Long orNull(OptionalLong number) {
-        return number.isPresent() ? number.getAsLong() : null;
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueGroups;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
@@ -65,13 +64,7 @@ public final class GroupCommand implements Callable<Integer> {
                     DescribeGroupCommand.number(lags.get(group.groupId()))));
             return Result.of(
                     groups.stream()
-                            .map(group -> Json.object(
-                                    "group", group.groupId(),
-                                    "state", group.state(),
-                                    "kind", group.kind(),
-                                    "memberCount", group.memberCount(),
-                                    "coordinator", group.coordinator(),
-                                    "lag", DescribeGroupCommand.orNull(lags.get(group.groupId()))))
+                            .map(group -> GroupJson.Listed.of(group, lags.get(group.groupId())))
                             .toList(),
                     out -> {
                         out.print(table);
@@ -103,7 +96,7 @@ public final class GroupCommand implements Callable<Integer> {
                         ? QueueGroups.refusal(group, "delete")
                         : refused;
             }
-            return Result.of(Json.object("deleted", group), "deleted group " + group);
+            return Result.of(new Result.Deleted(group), "deleted group " + group);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.group;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionList;
 import io.lograft.broker.report.QueueGroups;
 import io.lograft.broker.text.TerminalText;
@@ -336,31 +335,14 @@ final class ResetOffsetsCommand extends ClusterVerb {
         return isNewGroup ? Optional.of(command + "delete " + TerminalText.shellWord(id)) : Optional.empty();
     }
 
-    private Map<String, Object> json(String id, Plan plan, boolean isChanged, Optional<String> undo) {
-        return Json.object(
-                "group", id,
-                "dryRun", isDryRun,
-                "partitions",
-                        plan.moves().stream().map(ResetOffsetsCommand::json).toList(),
-                "changed", isChanged,
-                "leftAlone",
-                        plan.leftAlone().stream()
-                                .map(partition ->
-                                        Json.object("topic", partition.topic(), "partition", partition.partition()))
-                                .toList(),
-                "time", plan.time().map(Instant::toString).orElse(null),
-                "undo", undo.orElse(null));
-    }
-
-    private static Map<String, Object> json(OffsetMove move) {
-        return Json.object(
-                "topic", move.topicPartition().topic(),
-                "partition", move.topicPartition().partition(),
-                "before", DescribeGroupCommand.orNull(move.before()),
-                "after", move.after(),
-                "bound",
-                        move.bound() == OffsetMove.Bound.NONE
-                                ? null
-                                : move.bound().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    private GroupJson.Reset json(String id, Plan plan, boolean isChanged, Optional<String> undo) {
+        return new GroupJson.Reset(
+                id,
+                isDryRun,
+                plan.moves().stream().map(GroupJson.Moved::of).toList(),
+                isChanged,
+                List.copyOf(plan.leftAlone()),
+                plan.time().map(Instant::toString),
+                undo);
     }
 }

@@ -1,15 +1,22 @@
 package io.lograft.cli.kafka;
 
+import static io.lograft.broker.text.TerminalText.escapeLine;
+
+import io.lograft.cli.Result;
+import io.lograft.cli.group.GroupJson;
+import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Prints the results of our group commands as {@code kafka-consumer-groups.sh} does. Pure. */
+/** Prints the results of our group commands as {@code kafka-consumer-groups.sh} does. Names are escaped, so that none can forge a row. Pure. */
 final class GroupShapes {
     static final int WIDTH_MIN = 15;
 
@@ -18,13 +25,13 @@ final class GroupShapes {
 
     private GroupShapes() {}
 
-    static String names(Fields result, boolean isWithState, Set<String> states) {
+    static String names(Result result, boolean isWithState, Set<String> states) {
         List<String[]> rows = new ArrayList<>();
-        for (Fields group : result.items()) {
-            String state = group.text("state");
-            boolean isInState = states.isEmpty() || states.contains(state.toLowerCase(Locale.ROOT));
-            if (isInState && !group.text("kind", "").equals(SHARE)) {
-                rows.add(new String[] {group.text("group"), state});
+        for (GroupJson.Listed group : result.rows(GroupJson.Listed.class)) {
+            boolean isInState =
+                    states.isEmpty() || states.contains(group.state().toLowerCase(Locale.ROOT));
+            if (isInState && !group.kind().equals(SHARE)) {
+                rows.add(new String[] {escapeLine(group.group()), group.state()});
             }
         }
         if (!isWithState) {
@@ -34,23 +41,23 @@ final class GroupShapes {
         return table(rows, new String[] {"GROUP", "STATE"}, Math.max(WIDTH_MIN, longest) + 10, 20);
     }
 
-    static String offsets(Fields group) {
-        Map<String, Fields> members = new HashMap<>();
-        group.items("members").forEach(member -> members.put(member.text("memberId", "-"), member));
+    static String offsets(Result result) {
+        GroupJson.Described group = result.as(GroupJson.Described.class);
+        Map<String, GroupJson.Member> members = new HashMap<>();
+        group.members().forEach(member -> members.put(member.memberId(), member));
         List<String[]> rows = new ArrayList<>();
-        for (Fields partition : group.items("partitions")) {
-            String member = partition.text("memberId", "-");
-            Fields owner = members.getOrDefault(member, new Fields(Map.of()));
+        for (GroupJson.Position position : group.partitions()) {
+            Optional<GroupJson.Member> owner = position.memberId().map(members::get);
             rows.add(new String[] {
-                group.text("group"),
-                partition.text("topic"),
-                partition.text("partition"),
-                partition.text("committed", "-"),
-                partition.text("logEnd", "-"),
-                partition.text("lag", "-"),
-                member,
-                host(owner),
-                owner.text("clientId", "-")
+                escapeLine(group.group()),
+                position.partition().topic(),
+                Integer.toString(position.partition().partition()),
+                cell(position.committed()),
+                cell(position.logEnd()),
+                cell(position.lag()),
+                cell(position.memberId()),
+                cell(owner.map(GroupShapes::host)),
+                cell(owner.map(GroupJson.Member::clientId))
             });
         }
         String[] heads = {
@@ -60,28 +67,36 @@ final class GroupShapes {
     }
 
     /** The notice that Kafka prints on the standard error, so that scripts do not take it for a row. */
-    static String idle(Fields group) {
-        return group.items("members").isEmpty()
-                ? "\nConsumer group '" + group.text("group") + "' has no active members.\n"
+    static String idle(Result result) {
+        GroupJson.Described group = result.as(GroupJson.Described.class);
+        return group.members().isEmpty()
+                ? "\nConsumer group '" + escapeLine(group.group()) + "' has no active members.\n"
                 : "";
     }
 
-    private static String host(Fields member) {
-        String host = member.text("host", "");
-        return host.isEmpty() ? "-" : "/" + host;
+    private static String host(GroupJson.Member member) {
+        return member.host().isEmpty() ? "-" : "/" + member.host();
     }
 
-    static String members(Fields group, boolean isVerbose) {
+    private static String cell(OptionalLong number) {
+        return number.isPresent() ? Long.toString(number.getAsLong()) : "-";
+    }
+
+    private static String cell(Optional<String> text) {
+        return escapeLine(text.orElse("-"));
+    }
+
+    static String members(Result result, boolean isVerbose) {
+        GroupJson.Described group = result.as(GroupJson.Described.class);
         List<String[]> rows = new ArrayList<>();
-        for (Fields member : group.items("members")) {
-            List<Fields> partitions = member.items("partitions");
+        for (GroupJson.Member member : group.members()) {
             rows.add(new String[] {
-                group.text("group"),
-                member.text("memberId"),
-                host(member),
-                member.text("clientId", "-"),
-                Integer.toString(partitions.size()),
-                isVerbose ? assignment(partitions) : ""
+                escapeLine(group.group()),
+                escapeLine(member.memberId()),
+                escapeLine(host(member)),
+                escapeLine(member.clientId()),
+                Integer.toString(member.partitions().size()),
+                isVerbose ? assignment(member.partitions()) : ""
             });
         }
         String[] heads = {"GROUP", "CONSUMER-ID", "HOST", "CLIENT-ID", "#PARTITIONS", isVerbose ? "ASSIGNMENT" : ""};
@@ -89,10 +104,10 @@ final class GroupShapes {
     }
 
     /** {@code orders:0,1;payments:0}. */
-    private static String assignment(List<Fields> partitions) {
+    private static String assignment(List<TopicPartition> partitions) {
         Map<String, List<String>> numbers = new TreeMap<>();
-        partitions.forEach(partition -> numbers.computeIfAbsent(partition.text("topic"), topic -> new ArrayList<>())
-                .add(partition.text("partition")));
+        partitions.forEach(partition -> numbers.computeIfAbsent(partition.topic(), topic -> new ArrayList<>())
+                .add(Integer.toString(partition.partition())));
         return numbers.isEmpty()
                 ? "-"
                 : numbers.entrySet().stream()
@@ -100,24 +115,28 @@ final class GroupShapes {
                         .collect(Collectors.joining(";"));
     }
 
-    static String state(Fields group) {
-        String coordinator = group.text("coordinatorAddress", "-") + "  (" + group.text("coordinator", "-") + ")";
+    static String state(Result result) {
+        GroupJson.Described group = result.as(GroupJson.Described.class);
         String[] row = {
-            group.text("group"),
-            coordinator,
-            group.text("assignor", "-"),
-            group.text("state"),
-            Integer.toString(group.items("members").size())
+            escapeLine(group.group()),
+            escapeLine(group.coordinatorAddress()) + "  (" + group.coordinator() + ")",
+            cell(group.assignor()),
+            group.state(),
+            Integer.toString(group.members().size())
         };
         String[] heads = {"GROUP", "COORDINATOR (ID)", "ASSIGNMENT-STRATEGY", "STATE", "#MEMBERS"};
         return "\n" + table(List.<String[]>of(row), heads, WIDTH_MIN, 25, 20, 20, 0);
     }
 
-    static String moved(Fields answer) {
+    static String moved(Result result) {
+        GroupJson.Reset reset = result.as(GroupJson.Reset.class);
         List<String[]> rows = new ArrayList<>();
-        for (Fields partition : answer.items("partitions")) {
+        for (GroupJson.Moved move : reset.partitions()) {
             rows.add(new String[] {
-                answer.text("group"), partition.text("topic"), partition.text("partition"), partition.text("after")
+                escapeLine(reset.group()),
+                move.partition().topic(),
+                Integer.toString(move.partition().partition()),
+                Long.toString(move.after())
             });
         }
         return "\n"
@@ -125,12 +144,12 @@ final class GroupShapes {
     }
 
     /** Lines that {@code --from-file} takes. */
-    static String exported(Fields answer, boolean isWithGroup) {
-        String group = isWithGroup ? ResetFile.quoted(answer.text("group")) + "," : "";
-        return answer.items("partitions").stream()
-                .map(partition -> group + partition.text("topic") + ","
-                        + partition.text("partition") + ","
-                        + partition.text("after") + "\n")
+    static String exported(Result result, boolean isWithGroup) {
+        GroupJson.Reset reset = result.as(GroupJson.Reset.class);
+        String group = isWithGroup ? ResetFile.quoted(escapeLine(reset.group())) + "," : "";
+        return reset.partitions().stream()
+                .map(move -> group + move.partition().topic() + ","
+                        + move.partition().partition() + "," + move.after() + "\n")
                 .collect(Collectors.joining());
     }
 

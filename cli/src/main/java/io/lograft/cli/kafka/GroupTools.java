@@ -2,6 +2,7 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.Translation.step;
 
+import io.lograft.cli.Result;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
 import java.util.List;
@@ -61,7 +62,7 @@ final class GroupTools {
         if (!line.all("state").isEmpty()) {
             throw new WrongToolUsageException("--state takes a value only with --list");
         }
-        Function<Fields, String> shape = line.has("state")
+        Function<Result, String> shape = line.has("state")
                 ? GroupShapes::state
                 : line.has("members")
                         ? result -> GroupShapes.members(result, line.has("verbose"))
@@ -169,7 +170,7 @@ final class GroupTools {
 
     private static Step move(ToolLine line, ToolLine.Command command) {
         boolean isWithGroup = line.all("group").size() != 1;
-        Function<Fields, String> shape =
+        Function<Result, String> shape =
                 line.has("export") ? result -> GroupShapes.exported(result, isWithGroup) : GroupShapes::moved;
         return step(
                 command.with(line.has("execute") ? "--execute" : "--dry-run"),

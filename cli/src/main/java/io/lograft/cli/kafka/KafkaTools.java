@@ -220,10 +220,8 @@ public final class KafkaTools {
         PrintStream notes =
                 step.isHarmless().isPresent() ? new PrintStream(heldBack, true, StandardCharsets.UTF_8) : err;
         int status = command(step, credentials, ToolFormat.ofResults(results::add), ResultStream.to(out), notes);
-        Optional<Fields> result = results.stream()
-                .filter(told -> told.document().isPresent())
-                .map(Fields::of)
-                .findFirst();
+        Optional<Result> result =
+                results.stream().filter(told -> told.document().isPresent()).findFirst();
         result.map(shape.print()).ifPresent(out::print);
         result.map(shape.aside()).ifPresent(err::print);
         if (status == DONE || step.isHarmless().flatMap(result::filter).isPresent()) {

@@ -2,6 +2,7 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.Translation.step;
 
+import io.lograft.broker.report.ClusterJson;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
@@ -44,8 +45,8 @@ final class OffsetTool {
         String time = line.one("time").orElse("latest").toLowerCase(Locale.ROOT);
         Map<String, IntPredicate> asked = partitions(line, new TopicChoice(line, surroundings));
         return switch (time) {
-            case "-1", "latest" -> ends(line, asked, "highWatermark");
-            case "-2", "earliest" -> ends(line, asked, "logStart");
+            case "-1", "latest" -> ends(line, asked, ClusterJson.Partition::highWatermark);
+            case "-2", "earliest" -> ends(line, asked, ClusterJson.Partition::logStart);
             case "-4", "earliest-local" ->
                 tiered(
                         line,
@@ -107,7 +108,8 @@ final class OffsetTool {
                 .toList();
     }
 
-    private static Translation ends(ToolLine line, Map<String, IntPredicate> asked, String field) {
+    private static Translation ends(
+            ToolLine line, Map<String, IntPredicate> asked, Function<ClusterJson.Partition, Optional<Long>> field) {
         return asked.isEmpty()
                 ? Translation.of(line)
                 : Translation.of(

@@ -1,5 +1,7 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.cli.Result;
+import io.lograft.cli.perf.PerfJson;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -13,28 +15,31 @@ final class PerformanceShapes {
 
     private PerformanceShapes() {}
 
-    static String produced(Fields run) {
-        Fields latency = run.part("latencyMs");
+    static String produced(Result result) {
+        PerfJson.Produced produced = result.as(PerfJson.Produced.class);
+        PerfJson.Throughput run = produced.throughput();
+        PerfJson.Latency latency = produced.acknowledged().latencyMs();
         return String.format(
                 Locale.ROOT,
                 "%d records sent, %.1f records/sec (%.2f MB/sec), %.2f ms avg latency, %.2f ms max latency, %.0f ms 50th,"
                         + " %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.\n",
-                run.number("records").longValue(),
-                run.number("recordsPerSecond").doubleValue(),
-                run.number("megabytesPerSecond").doubleValue() * 1e6 / MEBIBYTE,
-                latency.number("mean").doubleValue(),
-                latency.number("max").doubleValue(),
-                latency.number("p50").doubleValue(),
-                latency.number("p95").doubleValue(),
-                latency.number("p99").doubleValue(),
-                latency.number("p999").doubleValue());
+                run.records(),
+                run.recordsPerSecond(),
+                run.megabytesPerSecond() * 1e6 / MEBIBYTE,
+                latency.mean(),
+                latency.max(),
+                latency.p50(),
+                latency.p95(),
+                latency.p99(),
+                latency.p999());
     }
 
     /** There is no group to join, so all of the time is for fetching. */
-    static String consumed(Fields run, boolean isWithHead, Instant end) {
-        double seconds = run.number("seconds").doubleValue();
-        double mebibytes = run.number("bytes").doubleValue() / MEBIBYTE;
-        long records = run.number("records").longValue();
+    static String consumed(Result result, boolean isWithHead, Instant end) {
+        PerfJson.Throughput run = result.as(PerfJson.Consumed.class).throughput();
+        double seconds = run.seconds();
+        double mebibytes = run.bytes() / MEBIBYTE;
+        long records = run.records();
         double perSecond = seconds == 0 ? 0 : 1 / seconds;
         String head = "start.time, end.time, data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec,"
                 + " rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec\n";

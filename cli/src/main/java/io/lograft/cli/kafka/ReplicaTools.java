@@ -2,8 +2,12 @@ package io.lograft.cli.kafka;
 
 import static io.lograft.cli.kafka.Translation.step;
 
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.Move;
+import io.lograft.cli.Result;
+import io.lograft.cli.reassign.ReassignJson;
+import io.lograft.model.TopicPartition;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** {@code kafka-reassign-partitions.sh}. Pure. */
@@ -73,75 +77,75 @@ final class ReplicaTools {
         return line.needed("reassignment-json-file");
     }
 
-    private static String proposed(Fields plan) {
-        return "Current partition replica assignment\n" + plan.json("current")
-                + "\n\nProposed partition reassignment configuration\n" + plan.json("proposed") + "\n";
+    private static String proposed(Result result) {
+        ReassignJson.Proposal plan = result.as(ReassignJson.Proposal.class);
+        return "Current partition replica assignment\n" + Json.write(plan.current())
+                + "\n\nProposed partition reassignment configuration\n" + Json.write(plan.proposed()) + "\n";
     }
 
-    private static String begun(Fields answer) {
-        String begun = names(answer, "results", result -> result.is("accepted"));
-        return "Current partition replica assignment\n\n" + answer.json("previous")
+    private static String begun(Result result) {
+        ReassignJson.Executed answer = result.as(ReassignJson.Executed.class);
+        String begun = accepted(answer.results());
+        return "Current partition replica assignment\n\n" + Json.write(answer.previous())
                 + "\n\nSave this to use as the --reassignment-json-file option during rollback\n"
                 + (begun.isEmpty()
                         ? ""
                         : "Successfully started partition reassignment" + plural(begun) + " for " + begun + "\n");
     }
 
-    private static String verified(Fields result) {
+    private static String verified(Result result) {
         StringBuilder out = new StringBuilder("Status of partition reassignment:\n");
-        for (Fields partition : result.items("file")) {
-            String name = name(partition);
+        for (ReassignJson.Wanted partition :
+                result.as(ReassignJson.Status.class).file().orElseThrow()) {
+            TopicPartition name = partition.partition();
             out.append(
-                    switch (partition.text("state")) {
+                    switch (partition.state()) {
                         case "done" -> "Reassignment of partition " + name + " is completed.\n";
                         case "in-progress" -> "Reassignment of partition " + name + " is still in progress.\n";
                         default ->
                             "There is no active reassignment of partition " + name + ", but replica set is "
-                                    + partition.list("replicas") + " rather than "
-                                    + partition.list("wanted") + ".\n";
+                                    + TopicShapes.list(partition.replicas()) + " rather than "
+                                    + TopicShapes.list(partition.wanted()) + ".\n";
                     });
         }
         return out.toString();
     }
 
-    private static String cancelled(Fields result) {
-        String cancelled = names(result, "results", move -> move.is("accepted"));
+    private static String cancelled(Result result) {
+        String cancelled = accepted(result.as(ReassignJson.Cancelled.class).results());
         return cancelled.isEmpty()
                 ? "None of the specified partition moves are active.\n"
                 : "Successfully cancelled partition reassignment" + plural(cancelled) + " for: " + cancelled + "\n";
     }
 
-    private static String underWay(Fields result) {
-        List<Fields> moves = result.items("underWay");
+    private static String underWay(Result result) {
+        List<Move.MoveState> moves = result.as(ReassignJson.Status.class).underWay();
         return moves.isEmpty()
                 ? "No partition reassignments found.\n"
                 : "Current partition reassignments:\n"
                         + moves.stream().map(ReplicaTools::move).collect(Collectors.joining());
     }
 
-    private static String move(Fields move) {
-        List<String> former = List.of(move.list("formerReplicas").split(",", -1));
-        List<String> target = List.of(move.list("targetReplicas").split(",", -1));
+    private static String move(Move.MoveState move) {
+        List<Integer> former = move.reassignment().formerReplicas();
+        List<Integer> target = move.reassignment().targetReplicas();
         String adding = without(target, former);
         String removing = without(former, target);
-        return name(move) + ": replicas: " + move.list("replicas") + "."
+        return move.partition() + ": replicas: " + TopicShapes.list(move.replicas()) + "."
                 + (adding.isEmpty() ? "" : " adding: " + adding + ".")
                 + (removing.isEmpty() ? "" : " removing: " + removing + ".") + "\n";
     }
 
-    private static String without(List<String> some, List<String> others) {
-        return some.stream().filter(one -> !others.contains(one)).collect(Collectors.joining(","));
+    private static String without(List<Integer> some, List<Integer> others) {
+        return TopicShapes.list(
+                some.stream().filter(one -> !others.contains(one)).toList());
     }
 
-    private static String names(Fields answer, String array, Predicate<Fields> which) {
-        return answer.items(array).stream()
-                .filter(which)
-                .map(ReplicaTools::name)
+    private static String accepted(List<ReassignJson.Answer> answers) {
+        return answers.stream()
+                .filter(ReassignJson.Answer::accepted)
+                .map(answer -> answer.partition().toString())
                 .collect(Collectors.joining(","));
-    }
-
-    private static String name(Fields partition) {
-        return partition.text("topic") + "-" + partition.number("partition").intValue();
     }
 
     private static String plural(String names) {

@@ -1,11 +1,17 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.broker.report.ClusterJson.Partition;
+import io.lograft.broker.text.TerminalText;
+import io.lograft.cli.Result;
+import io.lograft.cli.TopicJson;
+import io.lograft.model.ErrorCode;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -13,19 +19,17 @@ import java.util.stream.Collectors;
 /** Prints the results of our topic commands as Kafka's tools do, which scripts read by awk. Pure. */
 final class TopicShapes {
     /** Each tests a partition, with the minimum of in-sync replicas of its topic. */
-    private static final Map<String, BiPredicate<Fields, Integer>> CONDITIONS = Map.of(
+    private static final Map<String, BiPredicate<Partition, Integer>> CONDITIONS = Map.of(
             "under-replicated-partitions",
-                    (partition, min) ->
-                            inSync(partition) < partition.items("replicas").size(),
-            "unavailable-partitions",
-                    (partition, min) -> partition.number("leader").intValue() < 0,
+                    (partition, min) -> inSync(partition) < partition.replicas().size(),
+            "unavailable-partitions", (partition, min) -> partition.leader() < 0,
             "under-min-isr-partitions", (partition, min) -> inSync(partition) < min,
             "at-min-isr-partitions", (partition, min) -> inSync(partition) == min);
 
     /** Which topics and partitions {@code --describe} is asked for. */
-    record Choice(boolean isWithTopics, boolean isOverridesOnly, BiPredicate<Fields, Integer> partitions) {
+    record Choice(boolean isWithTopics, boolean isOverridesOnly, BiPredicate<Partition, Integer> partitions) {
         static Choice of(ToolLine line) {
-            Optional<BiPredicate<Fields, Integer>> some = CONDITIONS.entrySet().stream()
+            Optional<BiPredicate<Partition, Integer>> some = CONDITIONS.entrySet().stream()
                     .filter(condition -> line.has(condition.getKey()))
                     .map(Map.Entry::getValue)
                     .reduce(BiPredicate::or);
@@ -35,75 +39,74 @@ final class TopicShapes {
 
     private TopicShapes() {}
 
-    private static int inSync(Fields partition) {
-        return partition.items("isr").size();
+    private static int inSync(Partition partition) {
+        return partition.isr().size();
     }
 
-    static String names(Fields result, Predicate<String> asked, boolean isWithInternal) {
-        return result.items().stream()
-                .filter(topic -> isWithInternal || !topic.is("internal"))
-                .map(topic -> topic.text("name"))
+    static String names(Result result, Predicate<String> asked, boolean isWithInternal) {
+        return result.rows(TopicJson.Listed.class).stream()
+                .filter(topic -> isWithInternal || !topic.internal())
+                .map(TopicJson.Listed::name)
                 .filter(asked)
                 .sorted()
                 .map(name -> name + "\n")
                 .collect(Collectors.joining());
     }
 
-    static String description(Fields result, Choice choice) {
+    static String description(Result result, Choice choice) {
         StringBuilder out = new StringBuilder();
-        for (Fields topic : result.items()) {
+        for (TopicJson.Described topic : result.rows(TopicJson.Described.class)) {
             if (choice.isOverridesOnly() && !hasOverrides(topic)) {
                 continue;
             }
-            List<Fields> partitions = topic.items("partitions");
+            List<Partition> partitions = topic.partitions();
             if (choice.isWithTopics()) {
                 out.append(header(topic, partitions));
             }
-            int min = Integer.parseInt(topic.part("configs").text("min.insync.replicas", "1"));
-            for (Fields partition : partitions) {
+            int min = Integer.parseInt(topic.configs().getOrDefault("min.insync.replicas", "1"));
+            for (Partition partition : partitions) {
                 if (!choice.isOverridesOnly() && choice.partitions().test(partition, min)) {
-                    out.append(partition(topic.text("name"), partition));
+                    out.append(partition(topic.name(), partition));
                 }
             }
         }
         return out.toString();
     }
 
-    private static String header(Fields topic, List<Fields> partitions) {
-        byte[] id = HexFormat.of().parseHex(topic.text("topicId").replace("-", ""));
-        return "Topic: " + topic.text("name")
+    private static String header(TopicJson.Described topic, List<Partition> partitions) {
+        byte[] id = HexFormat.of().parseHex(topic.topicId().toString().replace("-", ""));
+        return "Topic: " + topic.name()
                 + "\tTopicId: " + Base64.getUrlEncoder().withoutPadding().encodeToString(id)
                 + "\tPartitionCount: " + partitions.size()
                 + "\tReplicationFactor: "
-                + partitions.get(0).items("replicas").size()
+                + partitions.get(0).replicas().size()
                 + "\tConfigs: "
                 + configs(topic)
                 + "\n";
     }
 
     /** Every topic has a flush mode. The usual one is left out, since scripts copy these settings to a Kafka. */
-    private static String configs(Fields topic) {
-        Fields configs = topic.part("configs");
-        return configs.names().stream()
-                .map(name -> name + "=" + configs.text(name))
+    private static String configs(TopicJson.Described topic) {
+        return topic.configs().entrySet().stream()
+                .map(config -> config.getKey() + "=" + TerminalText.escapeLine(config.getValue()))
                 .filter(setting -> !setting.equals("flush.mode=commit"))
                 .collect(Collectors.joining(","));
     }
 
     /** Every topic has a minimum of in-sync replicas, so the usual one is no override. */
-    private static boolean hasOverrides(Fields topic) {
-        int replicas = topic.items("partitions").get(0).items("replicas").size();
+    private static boolean hasOverrides(TopicJson.Described topic) {
+        int replicas = topic.partitions().get(0).replicas().size();
         return !configs(topic).matches("|min[.]insync[.]replicas=(2|" + Math.min(2, replicas) + ")");
     }
 
-    private static String partition(String topic, Fields partition) {
-        int leader = partition.number("leader").intValue();
+    private static String partition(String topic, Partition partition) {
+        int leader = partition.leader();
         return "\tTopic: " + topic
-                + "\tPartition: " + partition.number("partition").intValue()
+                + "\tPartition: " + partition.partition()
                 + "\tLeader: " + (leader < 0 ? "none" : leader)
-                + "\tReplicas: " + partition.list("replicas")
-                + "\tIsr: " + partition.list("isr")
-                + "\tElr: " + partition.list("eligible")
+                + "\tReplicas: " + list(partition.replicas())
+                + "\tIsr: " + list(partition.isr())
+                + "\tElr: " + list(partition.eligible())
                 + "\tLastKnownElr: "
                 + "\n";
     }
@@ -113,15 +116,15 @@ final class TopicShapes {
      *
      * @param asked the partitions of each topic
      */
-    static String offsets(Fields result, Map<String, IntPredicate> asked, String field) {
+    static String offsets(Result result, Map<String, IntPredicate> asked, Function<Partition, Optional<Long>> field) {
         StringBuilder out = new StringBuilder();
-        for (Fields topic : result.items()) {
-            String name = topic.text("name");
-            for (Fields partition : topic.items("partitions")) {
-                int number = partition.number("partition").intValue();
+        for (TopicJson.Described topic : result.rows(TopicJson.Described.class)) {
+            String name = topic.name();
+            for (Partition partition : topic.partitions()) {
+                int number = partition.partition();
                 if (asked.get(name).test(number)) {
                     // Without a leader there is no offset, and Kafka leaves the field empty.
-                    String offset = partition.text(field, "");
+                    String offset = field.apply(partition).map(String::valueOf).orElse("");
                     out.append(name + ":" + number + ":" + offset + "\n");
                 }
             }
@@ -129,31 +132,38 @@ final class TopicShapes {
         return out.toString();
     }
 
-    static String elections(Fields answer) {
-        String topic = answer.text("topic");
-        String held = partitions(topic, answer, partition -> partition.is("held"));
-        String needless = partitions(
-                topic, answer, partition -> partition.text("error", "").equals("ELECTION_NOT_NEEDED"));
+    static String elections(Result result) {
+        TopicJson.Elections answer = result.as(TopicJson.Elections.class);
+        String held = partitions(answer, TopicJson.Election::held);
+        String needless = partitions(answer, TopicShapes::isNeedless);
         return (held.isEmpty() ? "" : "Successfully completed leader election for partitions " + held + "\n")
                 + (needless.isEmpty() ? "" : "Valid replica already elected for partitions " + needless + "\n");
     }
 
-    static boolean areElectionsHeldOrNeedless(Fields result) {
-        return result.items("partitions").stream()
-                .allMatch(partition ->
-                        partition.text("error", "ELECTION_NOT_NEEDED").equals("ELECTION_NOT_NEEDED"));
+    static boolean areElectionsHeldOrNeedless(Result result) {
+        return result.as(TopicJson.Elections.class).partitions().stream()
+                .allMatch(election -> election.error().isEmpty() || isNeedless(election));
     }
 
-    private static String partitions(String topic, Fields answer, Predicate<Fields> which) {
-        return answer.items("partitions").stream()
+    private static boolean isNeedless(TopicJson.Election election) {
+        return election.error().equals(Optional.of(ErrorCode.ELECTION_NOT_NEEDED));
+    }
+
+    private static String partitions(TopicJson.Elections answer, Predicate<TopicJson.Election> which) {
+        return answer.partitions().stream()
                 .filter(which)
-                .map(partition -> topic + "-" + partition.number("partition").intValue())
+                .map(election -> answer.topic() + "-" + election.partition())
                 .collect(Collectors.joining(", "));
     }
 
-    static String deletion(Fields answer) {
-        return "partition: " + answer.text("topic") + "-"
-                + answer.number("partition").intValue() + "\tlow_watermark: "
-                + answer.number("logStart").longValue() + "\n";
+    static String deletion(Result result) {
+        TopicJson.LogStart answer = result.as(TopicJson.LogStart.class);
+        return "partition: " + answer.topic() + "-" + answer.partition() + "\tlow_watermark: " + answer.logStart()
+                + "\n";
+    }
+
+    /** Brokers with commas between. */
+    static String list(List<Integer> brokers) {
+        return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

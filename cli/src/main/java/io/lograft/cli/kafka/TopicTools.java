@@ -3,6 +3,7 @@ package io.lograft.cli.kafka;
 import static io.lograft.cli.kafka.ToolClients.await;
 import static io.lograft.cli.kafka.Translation.step;
 
+import io.lograft.cli.TopicJson;
 import io.lograft.cli.kafka.Translation.Shape;
 import io.lograft.cli.kafka.Translation.Step;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class TopicTools {
                                     .with("--replicas", line.one("replication-factor"))
                                     .with("--config", line.all("config"))
                                     .withIf(line.has("if-not-exists"), "--if-not-exists"),
-                            topic -> topic.is("created") ? created : ""));
+                            topic -> topic.as(TopicJson.Created.class).isNew() ? created : ""));
         }
         line.atMostOne("replica-assignment", "partitions");
         line.atMostOne("replica-assignment", "replication-factor");

@@ -1,5 +1,6 @@
 package io.lograft.cli.kafka;
 
+import io.lograft.cli.Result;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +29,8 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
      * @param shape turns its output into that of Kafka's tool
      * @param isHarmless tells by the result of a command that failed whether Kafka's tool would call it a success
      */
-    record Step(List<String> command, Shape shape, Optional<Predicate<Fields>> isHarmless) {
-        Step harmlessIf(Predicate<Fields> result) {
+    record Step(List<String> command, Shape shape, Optional<Predicate<Result>> isHarmless) {
+        Step harmlessIf(Predicate<Result> result) {
             return new Step(command, shape, Optional.of(result));
         }
     }
@@ -51,7 +52,7 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
          * @param print for the standard output
          * @param aside for the other one
          */
-        record Whole(Function<Fields, String> print, Function<Fields, String> aside) implements Shape {}
+        record Whole(Function<Result, String> print, Function<Result, String> aside) implements Shape {}
 
         /** A fixed text, if the command succeeds. */
         record Sentence(String text) implements Shape {}
@@ -77,12 +78,12 @@ record Translation(ToolLine line, Work work, List<Step> steps) {
     }
 
     /** A command whose result is printed by this. */
-    static Step step(ToolLine.Command command, Function<Fields, String> print) {
+    static Step step(ToolLine.Command command, Function<Result, String> print) {
         return step(command, print, result -> "");
     }
 
     /** The same, with something for the standard error, too. */
-    static Step step(ToolLine.Command command, Function<Fields, String> print, Function<Fields, String> aside) {
+    static Step step(ToolLine.Command command, Function<Result, String> print, Function<Result, String> aside) {
         return step(command, new Shape.Whole(print, aside));
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.kubernetes;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -50,6 +49,7 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         if (!troubles.isEmpty()) {
             throw new CliFailure(ErrorCode.UNSAFE_CHANGE.name(), "nothing was changed: " + String.join("; ", troubles));
         }
-        return Result.of(Json.object("brokersBefore", present, "brokersAfter", wanted), "the change is safe");
+        record Resizing(int brokersBefore, int brokersAfter) {}
+        return Result.of(new Resizing(present, wanted), "the change is safe");
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.kubernetes;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -50,8 +49,9 @@ final class IssueSecretsCommand extends KubernetesVerb {
         try {
             List<String> written = new CertificateSecrets(api, name, scratch, Instant.now())
                     .update(hosts, users == null ? List.of() : users);
+            record Issued(List<String> written) {}
             return Result.of(
-                    Json.object("written", written),
+                    new Issued(written),
                     written.isEmpty() ? "all certificates are current" : "written: " + String.join(", ", written));
         } finally {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(scratch)) {

@@ -1,6 +1,5 @@
 package io.lograft.cli.kubernetes;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Patience;
@@ -74,8 +73,9 @@ final class PreparePodCommand extends KubernetesVerb {
         if (certificates != null) {
             linkCertificates(context, Files.createDirectories(out.resolve("security")));
         }
+        record Prepared(int brokerId, Optional<String> rack) {}
         return Result.of(
-                Json.object("brokerId", id, "rack", rack.orElse(null)),
+                new Prepared(id, rack),
                 "prepared broker " + id + rack.map(value -> " in rack " + value).orElse(""));
     }
 

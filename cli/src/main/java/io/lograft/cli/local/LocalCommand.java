@@ -1,6 +1,6 @@
 package io.lograft.cli.local;
 
-import io.lograft.broker.report.Json;
+import io.lograft.broker.report.Absent;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -33,6 +33,25 @@ public final class LocalCommand implements Callable<Integer> {
 
     @Spec
     private CommandSpec spec;
+
+    private record Started(
+            int brokers,
+            List<Integer> started,
+            long readyAfterMs,
+            String bootstrap,
+            Optional<String> kafkaBootstrap,
+            Optional<String> security) {}
+
+    private record Stopped(List<Integer> stopped) {}
+
+    private record Status(List<BrokerRow> brokers) {}
+
+    private record BrokerRow(
+            int brokerId, String state, Optional<Long> pid, String address, Optional<Long> memoryBytes) {}
+
+    private record Killed(int brokerId, long pid) {}
+
+    private record Restarted(int brokerId, long readyAfterMs) {}
 
     /** The options that every verb takes. */
     static final class Place {
@@ -105,19 +124,13 @@ public final class LocalCommand implements Callable<Integer> {
         Optional<String> kafka = cluster.kafkaBootstrap();
         CliContext context = CliContext.of(spec);
         context.print(Result.of(
-                Json.object(
-                        "brokers",
+                new Started(
                         cluster.brokerCount(),
-                        "started",
                         started,
-                        "readyAfterMs",
                         Math.round(seconds * 1000),
-                        "bootstrap",
                         cluster.bootstrap(),
-                        "kafkaBootstrap",
-                        kafka.orElse(null),
-                        "security",
-                        cluster.security().map(Path::toString).orElse(null)),
+                        kafka,
+                        cluster.security().map(Path::toString)),
                 out -> {
                     out.println(
                             started.isEmpty()
@@ -151,7 +164,7 @@ public final class LocalCommand implements Callable<Integer> {
         List<Integer> stopped = LocalCluster.open(place.directory, place.port()).stop(TIMEOUT);
         CliContext context = CliContext.of(spec);
         context.print(Result.of(
-                Json.object("stopped", stopped),
+                new Stopped(stopped),
                 stopped.isEmpty() ? "No broker was running." : Amount.of(stopped.size(), "broker") + " stopped."));
         return 0;
     }
@@ -170,23 +183,8 @@ public final class LocalCommand implements Callable<Integer> {
                 broker.pid() < 0 ? "-" : broker.pid(),
                 broker.address(),
                 broker.memoryBytes() < 0 ? "-" : broker.memoryBytes() >> 20));
-        context.print(Result.of(
-                Json.object(
-                        "brokers",
-                        brokers.stream()
-                                .map(broker -> Json.object(
-                                        "brokerId",
-                                        broker.brokerId(),
-                                        "state",
-                                        word(broker),
-                                        "pid",
-                                        broker.pid() < 0 ? null : broker.pid(),
-                                        "address",
-                                        broker.address(),
-                                        "memoryBytes",
-                                        broker.memoryBytes() < 0 ? null : broker.memoryBytes()))
-                                .toList()),
-                table));
+        context.print(
+                Result.of(new Status(brokers.stream().map(LocalCommand::json).toList()), table));
         return 0;
     }
 
@@ -197,9 +195,7 @@ public final class LocalCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         long pid = LocalCluster.open(place.directory, place.port()).kill(brokerId);
         CliContext context = CliContext.of(spec);
-        context.print(Result.of(
-                Json.object("brokerId", brokerId, "pid", pid),
-                "Broker " + brokerId + " killed (process " + pid + ")."));
+        context.print(Result.of(new Killed(brokerId, pid), "Broker " + brokerId + " killed (process " + pid + ")."));
         return 0;
     }
 
@@ -214,7 +210,7 @@ public final class LocalCommand implements Callable<Integer> {
         long tookMs = (System.nanoTime() - start) / 1_000_000;
         CliContext context = CliContext.of(spec);
         context.print(Result.of(
-                Json.object("brokerId", brokerId, "readyAfterMs", tookMs),
+                new Restarted(brokerId, tookMs),
                 String.format(
                         Locale.ROOT,
                         "Broker %d is ready again at %s after %.1f s.",
@@ -222,6 +218,15 @@ public final class LocalCommand implements Callable<Integer> {
                         cluster.address(brokerId),
                         tookMs / 1e3)));
         return 0;
+    }
+
+    private static BrokerRow json(BrokerStatus broker) {
+        return new BrokerRow(
+                broker.brokerId(),
+                word(broker),
+                Absent.ifNegative(broker.pid()),
+                broker.address(),
+                Absent.ifNegative(broker.memoryBytes()));
     }
 
     private static String word(BrokerStatus broker) {

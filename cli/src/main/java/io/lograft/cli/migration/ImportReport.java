@@ -5,6 +5,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
 import io.lograft.cli.Table;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
+import io.lograft.client.Operations;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.io.PrintStream;
@@ -23,6 +24,25 @@ final class ImportReport {
     private final Map<String, ImportRetention> retentions = new TreeMap<>();
     private final List<String> notes = new ArrayList<>();
     private final List<String> gaps = new ArrayList<>();
+
+    private record Imported(
+            List<PartitionRow> partitions,
+            List<GroupRow> groups,
+            List<TopicRow> topics,
+            List<String> notes,
+            List<String> missing) {}
+
+    private record PartitionRow(
+            @Json.Flat TopicPartition partition,
+            long logStart,
+            long logEnd,
+            long records,
+            String from,
+            String failure) {}
+
+    private record GroupRow(String group, int committed, int present, String failure) {}
+
+    private record TopicRow(String topic, List<Operations.Setting> retention) {}
 
     ImportReport(CliContext context) {
         this.context = context;
@@ -93,24 +113,15 @@ final class ImportReport {
     void print() {
         partitions.sort(Comparator.comparing(PartitionImport.Result::partition));
         context.print(Result.of(
-                Json.object(
-                        "partitions",
+                new Imported(
                         partitions.stream().map(ImportReport::json).toList(),
-                        "groups",
                         groups.stream()
-                                .map(group -> Json.object(
-                                        "group", group.group(),
-                                        "committed", group.committed(),
-                                        "present", group.present(),
-                                        "failure", group.failure()))
+                                .map(one -> new GroupRow(one.group(), one.committed(), one.present(), one.failure()))
                                 .toList(),
-                        "topics",
                         retentions.entrySet().stream()
                                 .map(topic -> json(topic.getKey(), topic.getValue()))
                                 .toList(),
-                        "notes",
                         notes,
-                        "missing",
                         gaps),
                 out -> {
                     Table table = new Table("PARTITION", "LOG-START", "LOG-END", "RECORDS", "FROM");
@@ -135,31 +146,26 @@ final class ImportReport {
                 }));
     }
 
-    private static Object json(PartitionImport.Result result) {
-        return Json.object(
-                "topic", result.partition().topic(),
-                "partition", result.partition().partition(),
-                "logStart", result.source().firstOffset(),
-                "logEnd", result.source().endOffset(),
-                "records", result.written(),
-                "from", result.source().best().copy().directory().toString(),
-                "failure", result.failure());
+    private static PartitionRow json(PartitionImport.Result result) {
+        return new PartitionRow(
+                result.partition(),
+                result.source().firstOffset(),
+                result.source().endOffset(),
+                result.written(),
+                result.source().best().copy().directory().toString(),
+                result.failure());
     }
 
     private static String cell(ImportRetention.Value value) {
         return value.text() + " (" + value.origin() + ")";
     }
 
-    private static Object json(String topic, ImportRetention retention) {
-        return Json.object(
-                "topic",
+    private static TopicRow json(String topic, ImportRetention retention) {
+        return new TopicRow(
                 topic,
-                "retention",
                 Stream.of(retention.policy(), retention.time(), retention.size())
-                        .map(value -> Json.object(
-                                "name", value.key(),
-                                "value", value.text(),
-                                "source", value.origin().toString()))
+                        .map(value -> new Operations.Setting(
+                                value.key(), value.text(), value.origin().toString()))
                         .toList());
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.mirror;
 
-import io.lograft.broker.report.MirrorJson;
 import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
@@ -111,7 +110,7 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
         }
         notes.addAll(made.notes());
         MirrorPlan plan = new MirrorPlan(made.topics(), made.groups(), made.aclCount(), notes);
-        return Result.of(MirrorJson.of(plan), out -> print(out, plan));
+        return Result.of(plan, out -> print(out, plan));
     }
 
     private NewMirror mirror() {

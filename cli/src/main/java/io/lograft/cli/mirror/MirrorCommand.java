@@ -18,6 +18,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,8 +45,11 @@ public final class MirrorCommand extends NounCommand {
         @Parameters(paramLabel = "NAME", description = "The name of the mirror.")
         String name;
 
+        /** Its one field is named by what was done, such as "paused". */
+        private record Done(@Json.Flat Map<String, String> mirror) {}
+
         Result done(String what) {
-            return Result.of(Json.object(what, name), what + " mirror " + name);
+            return Result.of(new Done(Map.of(what, name)), what + " mirror " + name);
         }
     }
 

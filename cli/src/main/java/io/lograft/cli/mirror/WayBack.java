@@ -2,7 +2,7 @@ package io.lograft.cli.mirror;
 
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
-import io.lograft.cli.RecordFormat;
+import io.lograft.cli.RecordJson;
 import io.lograft.client.Admin;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
@@ -237,7 +237,7 @@ final class WayBack {
                 position < endOffset;
                 position = consumer.position(partition)) {
             for (ConsumerRecord record : consumer.poll(POLL)) {
-                out.write(Json.write(RecordFormat.json(record)) + "\n");
+                out.write(Json.write(RecordJson.of(record)) + "\n");
                 count++;
             }
             if (consumer.position(partition) > position) {

@@ -1,9 +1,8 @@
 package io.lograft.cli.perf;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.Table;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
@@ -25,19 +24,16 @@ record Figures(long records, long bytes, double seconds, double clientCpuSeconds
         return seconds == 0 ? 0 : bytes / MEGABYTE / seconds;
     }
 
-    void addTo(Map<String, Object> document) {
-        document.put("records", records);
-        document.put("bytes", bytes);
-        document.put("seconds", rounded(seconds));
-        document.put("recordsPerSecond", rounded(recordsPerSecond()));
-        document.put("megabytesPerSecond", rounded(megabytesPerSecond()));
-        document.put(
-                "cpuSeconds",
-                Json.object(
-                        "client",
-                        rounded(clientCpuSeconds),
-                        "brokers",
-                        brokerCpuSeconds.isPresent() ? rounded(brokerCpuSeconds.getAsDouble()) : null));
+    PerfJson.Throughput json() {
+        Optional<Double> brokers =
+                brokerCpuSeconds.stream().mapToObj(Figures::rounded).findAny();
+        return new PerfJson.Throughput(
+                records,
+                bytes,
+                rounded(seconds),
+                rounded(recordsPerSecond()),
+                rounded(megabytesPerSecond()),
+                new PerfJson.Cpu(rounded(clientCpuSeconds), brokers));
     }
 
     void addTo(Table table) {

@@ -1,6 +1,5 @@
 package io.lograft.cli.perf;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Progress;
@@ -11,8 +10,7 @@ import io.lograft.client.ConsumerOptions;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -99,17 +97,17 @@ final class PerfConsumeCommand implements Callable<Integer> {
 
     private void print(CliContext context, TopicGuarantees settings, ConsumeRun run, Figures figures) {
         PayloadAudit payloads = run.payloads();
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("test", "consume");
-        document.put("topic", topic);
-        figures.addTo(document);
-        document.put("expected", run.expected());
-        document.put("firstRecordSeconds", Figures.rounded(run.firstRecordSeconds()));
-        document.put("offsetsLeftOut", run.offsets().leftOut());
-        document.put("offsetsRepeated", run.offsets().repeated());
-        document.put("content", payloads == null ? null : json(payloads));
-        document.put("clean", run.isClean() && run.isComplete());
-        document.put("settings", settings.json());
+        PerfJson.Consumed document = new PerfJson.Consumed(
+                "consume",
+                topic,
+                figures.json(),
+                run.expected(),
+                Figures.rounded(run.firstRecordSeconds()),
+                run.offsets().leftOut(),
+                run.offsets().repeated(),
+                Optional.ofNullable(payloads).map(PerfConsumeCommand::json),
+                run.isClean() && run.isComplete(),
+                settings);
         context.print(Result.of(document, out -> {
             out.println("Topic " + topic + ": " + settings.text());
             Table table = new Table("FIGURE", "VALUE");
@@ -128,13 +126,9 @@ final class PerfConsumeCommand implements Callable<Integer> {
         }));
     }
 
-    private static Map<String, Object> json(PayloadAudit payloads) {
-        return Json.object(
-                "corrupt", payloads.corrupt(),
-                "duplicates", payloads.duplicates(),
-                "outOfOrder", payloads.outOfOrder(),
-                "missing", payloads.missing(),
-                "runs", payloads.runCount());
+    private static PerfJson.Content json(PayloadAudit audit) {
+        return new PerfJson.Content(
+                audit.corrupt(), audit.duplicates(), audit.outOfOrder(), audit.missing(), audit.runCount());
     }
 
     private void check(ConsumeRun run) {

@@ -1,6 +1,5 @@
 package io.lograft.cli.perf;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
@@ -97,14 +96,15 @@ final class PerfJoinCommand implements Callable<Integer> {
         table.row("median of " + runs, Figures.decimal(median));
         table.row("least", Figures.decimal(sorted[0]));
         table.row("most", Figures.decimal(sorted[sorted.length - 1]));
+        record Joined(String test, int runs, double firstMs, double medianMs, double minMs, double maxMs) {}
         context.print(Result.of(
-                Json.object(
-                        "test", "join",
-                        "runs", runs,
-                        "firstMs", Figures.rounded(first),
-                        "medianMs", Figures.rounded(median),
-                        "minMs", Figures.rounded(sorted[0]),
-                        "maxMs", Figures.rounded(sorted[sorted.length - 1])),
+                new Joined(
+                        "join",
+                        runs,
+                        Figures.rounded(first),
+                        Figures.rounded(median),
+                        Figures.rounded(sorted[0]),
+                        Figures.rounded(sorted[sorted.length - 1])),
                 table));
     }
 }

@@ -13,9 +13,8 @@ import io.lograft.client.ProducerOptions;
 import io.lograft.model.Amount;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -171,11 +170,14 @@ final class PerfLatencyCommand implements Callable<Integer> {
             out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", " + Figures.decimal(rate)
                     + " records/s wanted");
             Table latencies = new Table("LATENCY MS", "ACKNOWLEDGED", "END TO END");
-            Map<String, Object> endToEnd = latencies(outcome.endToEndUs());
-            latencies(outcome.acknowledgementUs())
-                    .forEach((name, value) ->
-                            latencies.row(label(name), Figures.decimal((Double) value), Figures.decimal((Double)
-                                    endToEnd.get(name))));
+            Percentiles acknowledged = latencies(outcome.acknowledgementUs());
+            Percentiles endToEnd = latencies(outcome.endToEndUs());
+            latencies.row("p50", Figures.decimal(acknowledged.p50), Figures.decimal(endToEnd.p50));
+            latencies.row("p95", Figures.decimal(acknowledged.p95), Figures.decimal(endToEnd.p95));
+            latencies.row("p99", Figures.decimal(acknowledged.p99), Figures.decimal(endToEnd.p99));
+            latencies.row("p99.9", Figures.decimal(acknowledged.p999), Figures.decimal(endToEnd.p999));
+            latencies.row("max", Figures.decimal(acknowledged.max), Figures.decimal(endToEnd.max));
+            latencies.row("mean", Figures.decimal(acknowledged.mean), Figures.decimal(endToEnd.mean));
             out.print(latencies);
             out.println();
             Table table = new Table("FIGURE", "VALUE");
@@ -194,61 +196,78 @@ final class PerfLatencyCommand implements Callable<Integer> {
         }));
     }
 
-    private Map<String, Object> json(
+    private record Measured(
+            String test,
+            String topic,
+            int recordBytes,
+            double targetRate,
+            long sent,
+            long records,
+            double seconds,
+            double recordsPerSecond,
+            long failed,
+            Optional<String> firstFailure,
+            long arrived,
+            long missing,
+            long late,
+            long duplicates,
+            Percentiles latencyMs,
+            Percentiles endToEndLatencyMs,
+            boolean clean,
+            WarmUp warmUp,
+            long foreignRecords,
+            RunSettings settings) {}
+
+    private record Percentiles(double p50, double p95, double p99, double p999, double max, double mean) {}
+
+    private record WarmUp(double seconds, long records, long failed, long missing) {}
+
+    private record RunSettings(@Json.Flat PerfJson.WriteSettings writing, double arrivalSeconds) {}
+
+    private Measured json(
             TopicGuarantees settings,
             LatencyLedger ledger,
             LatencyLedger.Outcome outcome,
             LatencyLedger.Outcome warmUp) {
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("test", "latency");
-        document.put("topic", topic);
-        document.put("recordBytes", sizeBytes);
-        document.put("targetRate", rate);
-        document.put("sent", outcome.sent());
-        document.put("records", outcome.acknowledged());
-        document.put("seconds", Figures.rounded(ledger.seconds()));
-        document.put("recordsPerSecond", Figures.rounded(recordsPerSecond(ledger, outcome)));
-        document.put("failed", outcome.failed());
-        document.put(
-                "firstFailure",
-                outcome.firstFailure() == null ? null : outcome.firstFailure().getMessage());
-        document.put("arrived", outcome.arrivals().inTime());
-        document.put("missing", outcome.arrivals().missing());
-        document.put("late", outcome.arrivals().late());
-        document.put("duplicates", outcome.arrivals().duplicates());
-        document.put("latencyMs", latencies(outcome.acknowledgementUs()));
-        document.put("endToEndLatencyMs", latencies(outcome.endToEndUs()));
-        document.put("clean", problems(outcome).isEmpty());
-        document.put(
-                "warmUp",
-                Json.object(
-                        "seconds", warmUpSeconds,
-                        "records", warmUp.sent(),
-                        "failed", warmUp.failed(),
-                        "missing", warmUp.arrivals().missing()));
-        document.put("foreignRecords", ledger.foreign());
-        Map<String, Object> all = writeOptions.json(settings, spec);
-        all.put("arrivalSeconds", arrivalSeconds);
-        document.put("settings", all);
-        return document;
+        return new Measured(
+                "latency",
+                topic,
+                sizeBytes,
+                rate,
+                outcome.sent(),
+                outcome.acknowledged(),
+                Figures.rounded(ledger.seconds()),
+                Figures.rounded(recordsPerSecond(ledger, outcome)),
+                outcome.failed(),
+                Optional.ofNullable(outcome.firstFailure()).map(Throwable::getMessage),
+                outcome.arrivals().inTime(),
+                outcome.arrivals().missing(),
+                outcome.arrivals().late(),
+                outcome.arrivals().duplicates(),
+                latencies(outcome.acknowledgementUs()),
+                latencies(outcome.endToEndUs()),
+                problems(outcome).isEmpty(),
+                new WarmUp(
+                        warmUpSeconds,
+                        warmUp.sent(),
+                        warmUp.failed(),
+                        warmUp.arrivals().missing()),
+                ledger.foreign(),
+                new RunSettings(writeOptions.json(settings, spec), arrivalSeconds));
     }
 
     private static double recordsPerSecond(LatencyLedger ledger, LatencyLedger.Outcome outcome) {
         return ledger.seconds() == 0 ? 0 : outcome.acknowledged() / ledger.seconds();
     }
 
-    private static Map<String, Object> latencies(Histogram us) {
-        return Json.object(
-                "p50", us.getValueAtPercentile(50) / MICROS_PER_MS,
-                "p95", us.getValueAtPercentile(95) / MICROS_PER_MS,
-                "p99", us.getValueAtPercentile(99) / MICROS_PER_MS,
-                "p999", us.getValueAtPercentile(99.9) / MICROS_PER_MS,
-                "max", us.getMaxValue() / MICROS_PER_MS,
-                "mean", Figures.rounded(us.getMean() / MICROS_PER_MS));
-    }
-
-    private static String label(String percentile) {
-        return percentile.equals("p999") ? "p99.9" : percentile;
+    private static Percentiles latencies(Histogram us) {
+        return new Percentiles(
+                us.getValueAtPercentile(50) / MICROS_PER_MS,
+                us.getValueAtPercentile(95) / MICROS_PER_MS,
+                us.getValueAtPercentile(99) / MICROS_PER_MS,
+                us.getValueAtPercentile(99.9) / MICROS_PER_MS,
+                us.getMaxValue() / MICROS_PER_MS,
+                Figures.rounded(us.getMean() / MICROS_PER_MS));
     }
 
     private int verdict(LatencyLedger.Outcome outcome) {

@@ -14,8 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -191,14 +190,14 @@ final class PerfProduceCommand implements Callable<Integer> {
     }
 
     private void print(CliContext context, TopicGuarantees settings, ProduceTally tally, Figures figures) {
-        Map<String, Object> document = new LinkedHashMap<>();
-        document.put("test", "produce");
-        document.put("topic", topic);
-        document.put("recordBytes", file == null ? sizeBytes : null);
-        document.put("targetRate", rate == 0 ? null : rate);
-        figures.addTo(document);
-        tally.addTo(document);
-        document.put("settings", writeOptions.json(settings, spec));
+        PerfJson.Produced document = new PerfJson.Produced(
+                "produce",
+                topic,
+                file == null ? Optional.of(sizeBytes) : Optional.empty(),
+                rate == 0 ? Optional.empty() : Optional.of(rate),
+                figures.json(),
+                tally.json(),
+                writeOptions.json(settings, spec));
         context.print(Result.of(document, out -> {
             out.println("Topic " + topic + ": " + writeOptions.text(settings) + ", "
                     + (rate == 0 ? "flat out" : Figures.decimal(rate) + " records/s wanted"));

@@ -1,10 +1,9 @@
 package io.lograft.cli.perf;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.Table;
 import io.lograft.cli.load.AckTally;
 import io.lograft.client.RecordMetadata;
-import java.util.Map;
+import java.util.Optional;
 
 /** The outcomes of the records of a run, and how well the acknowledged ones were stored. Threads: as {@link AckTally}. */
 final class ProduceTally {
@@ -24,22 +23,19 @@ final class ProduceTally {
         return acks;
     }
 
-    void addTo(Map<String, Object> document) {
-        document.put("failed", acks.failedCount());
-        document.put(
-                "firstFailure",
-                acks.firstFailure() == null ? null : acks.firstFailure().getMessage());
-        document.put(
-                "latencyMs",
-                Json.object(
-                        "mean", Figures.rounded(acks.latenciesUs().getMean() / MICROS_PER_MS),
-                        "p50", acks.latencyMs(50),
-                        "p95", acks.latencyMs(95),
-                        "p99", acks.latencyMs(99),
-                        "p999", acks.latencyMs(99.9),
-                        "max", acks.latencyMs(100)));
-        document.put("leastReplicasHolding", acks.acknowledgedCount() == 0 ? 0 : leastHolding);
-        document.put("leastReplicasFlushed", acks.acknowledgedCount() == 0 ? 0 : leastFlushed);
+    PerfJson.Acknowledged json() {
+        return new PerfJson.Acknowledged(
+                acks.failedCount(),
+                Optional.ofNullable(acks.firstFailure()).map(Throwable::getMessage),
+                new PerfJson.Latency(
+                        Figures.rounded(acks.latenciesUs().getMean() / MICROS_PER_MS),
+                        acks.latencyMs(50),
+                        acks.latencyMs(95),
+                        acks.latencyMs(99),
+                        acks.latencyMs(99.9),
+                        acks.latencyMs(100)),
+                acks.acknowledgedCount() == 0 ? 0 : leastHolding,
+                acks.acknowledgedCount() == 0 ? 0 : leastFlushed);
     }
 
     void addTo(Table table) {

@@ -1,17 +1,15 @@
 package io.lograft.cli.perf;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.Amount;
-import java.util.Map;
 
 /**
- * The durability settings of a topic, without which no figure means anything.
+ * The durability settings of a topic, without which no figure means anything. It is part of the runs' JSON.
  *
  * @param minInsyncReplicas as the topic has it; {@code unknown} where the cluster does not say
  * @param flushMode commit or os, as the topic has it; {@code unknown} where the cluster does not say
  */
-record TopicGuarantees(int partitionCount, int replicationFactor, String minInsyncReplicas, String flushMode) {
+record TopicGuarantees(int partitions, int replicationFactor, String minInsyncReplicas, String flushMode) {
     private static final String UNKNOWN = "unknown";
 
     static TopicGuarantees of(TopicDescription topic) {
@@ -26,16 +24,8 @@ record TopicGuarantees(int partitionCount, int replicationFactor, String minInsy
                 topic.configs().getOrDefault("flush.mode", UNKNOWN));
     }
 
-    Map<String, Object> json() {
-        return Json.object(
-                "partitions", partitionCount,
-                "replicationFactor", replicationFactor,
-                "minInsyncReplicas", minInsyncReplicas,
-                "flushMode", flushMode);
-    }
-
     String text() {
-        return Amount.of(partitionCount, "partition") + ", replication factor " + replicationFactor
+        return Amount.of(partitions, "partition") + ", replication factor " + replicationFactor
                 + ", min.insync.replicas " + minInsyncReplicas + ", flush.mode " + flushMode;
     }
 }

@@ -1,13 +1,11 @@
 package io.lograft.cli.perf;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Acks;
 import io.lograft.client.Admin;
 import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerOptions;
 import io.lograft.record.Compression;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
@@ -83,14 +81,14 @@ final class WriteOptions {
         return settings.text() + "; acks " + acksWord() + ", compression " + compression.label();
     }
 
-    Map<String, Object> json(TopicGuarantees settings, CommandSpec spec) {
-        Map<String, Object> all = new LinkedHashMap<>(Json.object("acks", acksWord()));
-        all.putAll(settings.json());
-        all.put("idempotent", acks != Acks.NONE);
-        all.put("compression", compression.label());
-        all.put("batchBytes", producer(spec).batchBytes());
-        all.put("lingerMinMs", lingerMinMs);
-        return all;
+    PerfJson.WriteSettings json(TopicGuarantees settings, CommandSpec spec) {
+        return new PerfJson.WriteSettings(
+                acksWord(),
+                settings,
+                acks != Acks.NONE,
+                compression.label(),
+                producer(spec).batchBytes(),
+                lingerMinMs);
     }
 
     private String acksWord() {

@@ -1,6 +1,5 @@
 package io.lograft.cli.profile;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.ClusterChoice;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -118,7 +116,10 @@ public final class ProfileCommand extends NounCommand {
                 throw new CliFailure(CliFailure.USAGE, "give either NAME or --none");
             }
             store.change(profiles -> profiles.using(Optional.ofNullable(name)));
-            return Result.of(Json.object("inUse", name), isNone ? "no profile is in use" : "using profile " + name)
+            record Chosen(Optional<String> inUse) {}
+            return Result.of(
+                            new Chosen(Optional.ofNullable(name)),
+                            isNone ? "no profile is in use" : "using profile " + name)
                     .then(() -> noteVariable(context));
         }
     }
@@ -133,7 +134,7 @@ public final class ProfileCommand extends NounCommand {
         Result run(CliContext context, ProfileStore store) {
             Profiles profiles = store.read();
             Table table = new Table("PROFILE", "IN-USE", "BOOTSTRAP", "SECURITY");
-            List<Map<String, Object>> documents = new ArrayList<>();
+            List<ProfileRow> documents = new ArrayList<>();
             profiles.byName().forEach((name, profile) -> {
                 table.row(
                         name,
@@ -142,7 +143,8 @@ public final class ProfileCommand extends NounCommand {
                         profile.security().map(Path::toString).orElse("-"));
                 documents.add(json(profile, profiles.isInUse(name)));
             });
-            return Result.of(Json.object("profiles", documents), table).then(() -> noteVariable(context));
+            record Listed(List<ProfileRow> profiles) {}
+            return Result.of(new Listed(documents), table).then(() -> noteVariable(context));
         }
     }
 
@@ -159,7 +161,7 @@ public final class ProfileCommand extends NounCommand {
         Result run(CliContext context, ProfileStore store) throws IOException {
             Profiles before = store.change(profiles -> profiles.without(name));
             return Result.of(
-                    Json.object("deleted", name),
+                    new Result.Deleted(name),
                     "deleted profile " + name + (before.isInUse(name) ? "; no profile is in use now" : ""));
         }
     }
@@ -170,11 +172,10 @@ public final class ProfileCommand extends NounCommand {
                         .println("note: LOGRAFT_BOOTSTRAP is set, so commands without --profile ask " + address));
     }
 
-    private static Map<String, Object> json(Profile profile, boolean isInUse) {
-        return Json.object(
-                "name", profile.name(),
-                "bootstrap", profile.bootstrap(),
-                "security", profile.security().map(Path::toString).orElse(null),
-                "inUse", isInUse);
+    private record ProfileRow(String name, String bootstrap, Optional<String> security, boolean inUse) {}
+
+    private static ProfileRow json(Profile profile, boolean isInUse) {
+        return new ProfileRow(
+                profile.name(), profile.bootstrap(), profile.security().map(Path::toString), isInUse);
     }
 }

@@ -1,7 +1,6 @@
 package io.lograft.cli.queue;
 
 import io.lograft.broker.report.Finding;
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueFindings;
 import io.lograft.broker.report.QueueHoldup;
 import io.lograft.broker.report.QueueJson;
@@ -11,7 +10,6 @@ import io.lograft.cli.explain.FindingsResult;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.QueueDescription;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 
@@ -34,10 +32,11 @@ final class ExplainQueueCommand extends QueueVerb {
         List<Finding> findings = QueueFindings.of(explained, nowMs);
         List<QueueHoldup> holdups = QueueHoldup.worst(explained);
         String subject = "queue " + queue;
-        Map<String, Object> json = Json.object(
-                "subject", subject,
-                "findings", findings.stream().map(Finding::json).toList(),
-                "holdups", holdups.stream().map(QueueJson::holdup).toList());
+        record Explained(String subject, List<Finding.Advice> findings, List<QueueJson.HeldRecord> holdups) {}
+        Explained json = new Explained(
+                subject,
+                Finding.json(findings),
+                holdups.stream().map(QueueJson::holdup).toList());
         return Result.of(json, out -> {
             FindingsResult.of(subject, findings).text().accept(out);
             if (!holdups.isEmpty()) {

@@ -77,8 +77,8 @@ public final class QueueCommands extends NounCommand {
                         "QUEUE_EXISTS", "queue '" + queue + "' exists already. To change it, use lograft queue alter");
             }
             QueueDescription now = cluster.queues().describe(queue);
-            Map<String, Object> json = QueueJson.queue(now);
-            json.put("created", isCreated);
+            record Created(@Json.Flat QueueJson.DescribedQueue queue, boolean created) {}
+            Created json = new Created(QueueJson.queue(now), isCreated);
             return isCreated
                     ? Result.of(json, out -> QueueTables.printSummary(out, "created ", now))
                     : Result.of(json, "queue " + queue + " exists already");
@@ -129,14 +129,12 @@ public final class QueueCommands extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             Queues queues = cluster.queues();
-            List<Map<String, Object>> rows = queues.list().stream()
+            List<QueueJson.ListedQueue> rows = queues.list().stream()
                     .map(listed -> QueueJson.listed(queues, listed))
                     .toList();
             return Result.of(rows, QueueTables.queues(rows))
-                    .then(() -> rows.stream()
-                            .filter(row -> row.get("failure") != null)
-                            .forEach(row ->
-                                    context.err().println("warning: " + row.get("queue") + ": " + row.get("failure"))));
+                    .then(() -> rows.forEach(row -> row.failure()
+                            .ifPresent(why -> context.err().println("warning: " + row.queue() + ": " + why))));
         }
     }
 
@@ -175,8 +173,9 @@ public final class QueueCommands extends NounCommand {
             long count = key == null
                     ? cluster.queues().retry(queue)
                     : cluster.queues().retry(queue, key.bytes());
+            record Retried(String queue, long retried) {}
             return Result.of(
-                    Json.object("queue", queue, "retried", count),
+                    new Retried(queue, count),
                     count == 0
                             ? "no record was waiting for a retry"
                             : Amount.present(count, "record") + " ready again");
@@ -211,16 +210,8 @@ public final class QueueCommands extends NounCommand {
             Queues.Redriven redriven = letters == null
                     ? cluster.queues().redrive(queue)
                     : cluster.queues().redrive(queue, chosen);
-            Map<String, Object> json = Json.object(
-                    "queue",
-                    queue,
-                    "deadLetters",
-                    redriven.deadLetters(),
-                    "offered",
-                    redriven.offered(),
-                    "postponed",
-                    redriven.postponed());
-            return Result.of(json, QueueWords.redriven(redriven, chosen.size()));
+            record Redriven(String queue, @Json.Flat Queues.Redriven outcome) {}
+            return Result.of(new Redriven(queue, redriven), QueueWords.redriven(redriven, chosen.size()));
         }
 
         private Set<Queues.LetterId> chosen() {
@@ -244,7 +235,7 @@ public final class QueueCommands extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             cluster.queues().delete(queue);
-            return Result.of(Json.object("deleted", queue), "deleted queue " + queue);
+            return Result.of(new Result.Deleted(queue), "deleted queue " + queue);
         }
     }
 }

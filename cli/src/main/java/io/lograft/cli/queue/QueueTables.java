@@ -10,9 +10,8 @@ import io.lograft.model.Amount;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Queues as text. The counts come from their JSON, so that both forms agree on what is not known. */
 final class QueueTables {
@@ -25,10 +24,17 @@ final class QueueTables {
         out.println(QueueWords.rules(queue));
     }
 
-    static Table queues(List<Map<String, Object>> rows) {
+    static Table queues(List<QueueJson.ListedQueue> rows) {
         Table table = new Table("QUEUE", "TOPICS", "ORDER", "WORKERS", "UNFINISHED", "DEAD", "EXPIRED", "OLDEST");
         rows.forEach(row -> table.row(
-                cells(row, "queue", "topics", "ordered", "workerCount", "lag", "dead", "expired", "oldestAgeMs")));
+                row.queue(),
+                cell(row.topics()),
+                cell(row.ordered().map(isOrdered -> isOrdered ? "key" : "none")),
+                row.workerCount(),
+                cell(row.counts().lag()),
+                cell(row.counts().dead()),
+                cell(row.counts().expired()),
+                oldest(row.counts())));
         return table;
     }
 
@@ -65,10 +71,24 @@ final class QueueTables {
         Table table =
                 new Table("TOPIC PARTITION START END READY LEASED WAITING DELAYED BEHIND DYING DEAD EXPIRED OLDEST"
                         .split(" ", -1));
-        String[] fields =
-                "topic partition startOffset endOffset ready leased waiting delayed behind dying dead expired oldestAgeMs"
-                        .split(" ", -1);
-        partitions.forEach(progress -> table.row(cells(QueueJson.partition(progress), fields)));
+        for (QueueDescription.Progress progress : partitions) {
+            QueueJson.QueuePartition row = QueueJson.partition(progress);
+            QueueJson.QueueCounts counts = row.counts();
+            table.row(
+                    row.partition().topic(),
+                    row.partition().partition(),
+                    cell(row.startOffset()),
+                    cell(row.endOffset()),
+                    cell(counts.ready()),
+                    cell(counts.leased()),
+                    cell(counts.waiting()),
+                    cell(counts.delayed()),
+                    cell(counts.behind()),
+                    cell(counts.dying()),
+                    cell(counts.dead()),
+                    cell(counts.expired()),
+                    oldest(counts));
+        }
         return table;
     }
 
@@ -92,17 +112,14 @@ final class QueueTables {
         return table;
     }
 
-    private static Object[] cells(Map<String, Object> json, String... fields) {
-        return Stream.of(fields)
-                .map(field -> switch (json.get(field)) {
-                    case Boolean isOrdered -> isOrdered ? "key" : "none";
-                    case Long ms when field.equals("oldestAgeMs") -> ms == 0 ? "-" : Amount.ofSeconds(ms / 1000);
-                    case null, default -> cell(json.get(field));
-                })
-                .toArray();
+    private static String oldest(QueueJson.QueueCounts counts) {
+        return cell(counts.oldestAgeMs().filter(ms -> ms != 0).map(ms -> Amount.ofSeconds(ms / 1000)));
     }
 
     private static String cell(Object value) {
+        if (value instanceof Optional<?> optional) {
+            return cell(optional.orElse(null));
+        }
         String text = value instanceof List<?> names
                 ? names.stream().map(String::valueOf).collect(Collectors.joining(","))
                 : value == null ? "" : value.toString();

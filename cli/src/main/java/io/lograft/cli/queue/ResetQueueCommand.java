@@ -1,6 +1,5 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionList;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.PointInTime;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import picocli.CommandLine.ArgGroup;
@@ -76,28 +76,31 @@ final class ResetQueueCommand extends QueueVerb {
         private String timestamp;
     }
 
+    private record Reset(String queue, boolean dryRun, List<Moved> partitions, boolean changed) {}
+
+    private record Moved(String topic, int partition, Optional<Long> before, long after) {}
+
     @Override
     protected Result run(CliContext context, Lograft cluster) {
         Queues queues = cluster.queues();
         Map<TopicPartition, Long> plan =
                 new TreeMap<>(target.offsets != null ? planOffsets(queues) : queues.planReset(queue, place(), topics));
         QueueDescription before = queues.describe(queue);
-        List<Map<String, Object>> moves = moves(before, plan);
+        List<Moved> moves = moves(before, plan);
         boolean isWanted = !isDryRun && !plan.isEmpty();
         boolean isAsking = isWanted && !isExecute && Terminal.isInteractive();
         boolean isChanged = isWanted && (!isAsking || isConfirmed(context, before, moves));
         if (isChanged) {
             queues.reset(queue, plan);
         }
-        return Result.of(
-                Json.object("queue", queue, "dryRun", isDryRun, "partitions", moves, "changed", isChanged), out -> {
-                    if (!isAsking) {
-                        out.print(table(moves));
-                    }
-                    if (!isChanged) {
-                        out.println("nothing was changed");
-                    }
-                });
+        return Result.of(new Reset(queue, isDryRun, moves, isChanged), out -> {
+            if (!isAsking) {
+                out.print(table(moves));
+            }
+            if (!isChanged) {
+                out.println("nothing was changed");
+            }
+        });
     }
 
     private OffsetTarget place() {
@@ -140,7 +143,7 @@ final class ResetQueueCommand extends QueueVerb {
     }
 
     /** A queue with workers is refused before the user is asked in vain. */
-    private boolean isConfirmed(CliContext context, QueueDescription before, List<Map<String, Object>> moves) {
+    private boolean isConfirmed(CliContext context, QueueDescription before, List<Moved> moves) {
         if (!before.workers().isEmpty()) {
             throw new LograftException(
                     ErrorCode.GROUP_NOT_EMPTY,
@@ -150,27 +153,27 @@ final class ResetQueueCommand extends QueueVerb {
         return Terminal.confirms("Reset queue " + queue + "? This cannot be undone.", context.forPeople());
     }
 
-    private static List<Map<String, Object>> moves(QueueDescription before, Map<TopicPartition, Long> plan) {
+    private static List<Moved> moves(QueueDescription before, Map<TopicPartition, Long> plan) {
         Map<TopicPartition, Long> starts = new HashMap<>();
         before.partitions().stream()
                 .filter(progress -> progress.startOffset() >= 0)
                 .forEach(progress -> starts.put(progress.partition(), progress.startOffset()));
         return plan.entrySet().stream()
-                .map(move -> Json.object(
-                        "topic", move.getKey().topic(),
-                        "partition", move.getKey().partition(),
-                        "before", starts.get(move.getKey()),
-                        "after", move.getValue()))
+                .map(move -> new Moved(
+                        move.getKey().topic(),
+                        move.getKey().partition(),
+                        Optional.ofNullable(starts.get(move.getKey())),
+                        move.getValue()))
                 .toList();
     }
 
-    private static Table table(List<Map<String, Object>> moves) {
+    private static Table table(List<Moved> moves) {
         Table table = new Table("TOPIC", "PARTITION", "OLD", "NEW");
         moves.forEach(move -> table.row(
-                move.get("topic"),
-                move.get("partition"),
-                move.get("before") == null ? "-" : move.get("before"),
-                move.get("after")));
+                move.topic(),
+                move.partition(),
+                move.before().map(String::valueOf).orElse("-"),
+                move.after()));
         return table;
     }
 }

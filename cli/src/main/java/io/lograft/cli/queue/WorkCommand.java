@@ -1,6 +1,5 @@
 package io.lograft.cli.queue;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -98,8 +97,8 @@ final class WorkCommand extends QueueVerb {
         if (failure.get() != null) {
             throw failure.get();
         }
-        return Result.onlyAsDocument(
-                Json.object("queue", queue, "acknowledged", acknowledged.get(), "failedAttempts", failed.get()));
+        record Worked(String queue, long acknowledged, long failedAttempts) {}
+        return Result.onlyAsDocument(new Worked(queue, acknowledged.get(), failed.get()));
     }
 
     private void awaitEnd(CliContext context, Lograft cluster) throws InterruptedException {

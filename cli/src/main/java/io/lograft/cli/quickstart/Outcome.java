@@ -1,11 +1,9 @@
 package io.lograft.cli.quickstart;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.Table;
 import io.lograft.model.Amount;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * The results, for the table at the end.
@@ -33,8 +31,8 @@ record Outcome(
             return count == 0 ? "no lines" : "p50 " + millis(p50) + ", p99 " + millis(p99) + ", longest " + millis(max);
         }
 
-        Map<String, Object> json() {
-            return Json.object("records", count, "ackP50Us", p50, "ackP99Us", p99, "ackMaxUs", max);
+        Acknowledgements json() {
+            return new Acknowledgements(count, p50, p99, max);
         }
     }
 
@@ -97,29 +95,55 @@ record Outcome(
         return table;
     }
 
-    Map<String, Object> json(String bootstrap) {
-        return Json.object(
-                "ok", isGood(),
-                "topic", topic,
-                "bootstrap", bootstrap,
-                "records", lines.count(),
-                "keys", lines.keyCount(),
-                "writeMs", writeMs,
-                "writeRecordsPerSecond", perSecond(writeMs),
-                "ackP50Us", latencies.all().p50(),
-                "ackP99Us", latencies.all().p99(),
-                "ackMaxUs", latencies.all().max(),
-                "beforeKill", latencies.beforeKill().json(),
-                "fromKillOn", latencies.fromKillOn().json(),
-                "killedBroker", broker.id(),
-                "leaderlessMs", broker.leaderlessMs(),
-                "memberTakeOverMs", reading.takeOverMs(),
-                "readAgain", lines.againCount(),
-                "readMs", reading.tookMs(),
-                "readRecordsPerSecond", perSecond(reading.tookMs()),
-                "lag", lines.lag(),
-                "rejoinMs", broker.rejoinMs(),
-                "faults", faults);
+    record Acknowledgements(long records, long ackP50Us, long ackP99Us, long ackMaxUs) {}
+
+    /** The outcome as JSON. */
+    record Summary(
+            boolean ok,
+            String topic,
+            String bootstrap,
+            int records,
+            int keys,
+            long writeMs,
+            long writeRecordsPerSecond,
+            long ackP50Us,
+            long ackP99Us,
+            long ackMaxUs,
+            Acknowledgements beforeKill,
+            Acknowledgements fromKillOn,
+            int killedBroker,
+            long leaderlessMs,
+            long memberTakeOverMs,
+            int readAgain,
+            long readMs,
+            long readRecordsPerSecond,
+            long lag,
+            long rejoinMs,
+            List<String> faults) {}
+
+    Summary json(String bootstrap) {
+        return new Summary(
+                isGood(),
+                topic,
+                bootstrap,
+                lines.count(),
+                lines.keyCount(),
+                writeMs,
+                perSecond(writeMs),
+                latencies.all().p50(),
+                latencies.all().p99(),
+                latencies.all().max(),
+                latencies.beforeKill().json(),
+                latencies.fromKillOn().json(),
+                broker.id(),
+                broker.leaderlessMs(),
+                reading.takeOverMs(),
+                lines.againCount(),
+                reading.tookMs(),
+                perSecond(reading.tookMs()),
+                lines.lag(),
+                broker.rejoinMs(),
+                faults);
     }
 
     private long perSecond(long ms) {

@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
@@ -64,12 +63,9 @@ final class CancelCommand extends ReassignVerb {
         List<ReassignmentOutcome> outcomes =
                 asked.isEmpty() ? List.of() : cluster.admin().cancelReassignments(asked);
         return Result.of(
-                        Json.object(
-                                "results",
-                                outcomes.stream()
-                                        .map(outcome ->
-                                                ExecuteCommand.result(outcome, former.get(outcome.topicPartition())))
-                                        .toList()),
+                        new ReassignJson.Cancelled(outcomes.stream()
+                                .map(outcome -> ReassignJson.Answer.of(outcome, former))
+                                .toList()),
                         out -> {
                             if (outcomes.isEmpty()) {
                                 out.println("no reassignment is in progress");

@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
@@ -254,14 +253,23 @@ public final class DecommissionCommand extends ReassignVerb {
         });
     }
 
-    private Map<String, Object> json(ClusterDescription.Broker broker, List<String> steps) {
-        return Json.object(
-                "brokerId", brokerId,
-                "replicaCount", broker.replicaCount(),
-                "partitionsMoved", moved.size(),
-                "voter", broker.isVoter(),
-                "draining", broker.isDraining(),
-                "fenced", broker.isFenced(),
-                "stepsLeft", steps);
+    private record Decommissioned(
+            int brokerId,
+            int replicaCount,
+            int partitionsMoved,
+            boolean voter,
+            boolean draining,
+            boolean fenced,
+            List<String> stepsLeft) {}
+
+    private Decommissioned json(ClusterDescription.Broker broker, List<String> steps) {
+        return new Decommissioned(
+                brokerId,
+                broker.replicaCount(),
+                moved.size(),
+                broker.isVoter(),
+                broker.isDraining(),
+                broker.isFenced(),
+                steps);
     }
 }

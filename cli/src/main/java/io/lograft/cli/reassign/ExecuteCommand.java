@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -160,31 +159,16 @@ final class ExecuteCommand extends ReassignVerb {
         }
     }
 
-    private Map<String, Object> json(
+    private ReassignJson.Executed json(
             Map<TopicPartition, List<Integer>> previous,
             Map<TopicPartition, List<Integer>> targets,
             List<ReassignmentOutcome> outcomes) {
-        return Json.object(
-                "dryRun",
+        return new ReassignJson.Executed(
                 isDryRun,
-                "throttleBytesPerSecond",
                 throttle(throttle),
-                "previous",
                 ReassignmentFile.json(previous),
-                "results",
                 outcomes.stream()
-                        .map(outcome -> result(outcome, targets.get(outcome.topicPartition())))
+                        .map(outcome -> ReassignJson.Answer.of(outcome, targets))
                         .toList());
-    }
-
-    static Map<String, Object> result(ReassignmentOutcome outcome, List<Integer> replicas) {
-        Optional<LograftException> refusal = outcome.refusal();
-        return Json.object(
-                "topic", outcome.topicPartition().topic(),
-                "partition", outcome.topicPartition().partition(),
-                "replicas", replicas,
-                "accepted", outcome.isAccepted(),
-                "error", refusal.map(why -> why.code().name()).orElse(null),
-                "message", refusal.map(LograftException::reason).orElse(null));
     }
 }

@@ -96,9 +96,10 @@ final class PlanCommand extends ReassignVerb {
             }
         }
         ReassignmentPlan plan = ReassignmentPlan.of(current, racks, replication);
-        return Result.of(ReassignmentFile.json(plan.proposed()), out -> print(out, plan, bytes))
-                .with("current", ReassignmentFile.json(plan.current()))
-                .with("proposed", ReassignmentFile.json(plan.proposed()));
+        return Result.of(
+                new ReassignJson.Proposal(
+                        ReassignmentFile.json(plan.proposed()), ReassignmentFile.json(plan.current())),
+                out -> print(out, plan, bytes));
     }
 
     private SortedSet<Integer> brokers() {

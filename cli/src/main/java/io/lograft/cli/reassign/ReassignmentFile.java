@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.broker.report.Json;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,11 +84,10 @@ final class ReassignmentFile {
     }
 
     /** The document of an assignment. */
-    static Map<String, Object> json(Map<TopicPartition, List<Integer>> assignment) {
-        List<Object> partitions = new ArrayList<>();
-        assignment.forEach((partition, replicas) -> partitions.add(
-                Json.object("topic", partition.topic(), "partition", partition.partition(), "replicas", replicas)));
-        return Json.object("version", VERSION, "partitions", partitions);
+    static ReassignJson.Assignment json(Map<TopicPartition, List<Integer>> assignment) {
+        List<ReassignJson.Placed> partitions = new ArrayList<>();
+        assignment.forEach((partition, replicas) -> partitions.add(new ReassignJson.Placed(partition, replicas)));
+        return new ReassignJson.Assignment(VERSION, partitions);
     }
 
     /** A partition in the file. */

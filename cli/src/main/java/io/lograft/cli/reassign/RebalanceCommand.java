@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.ByteRate;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -71,18 +70,21 @@ public final class RebalanceCommand extends ReassignVerb {
             return sum;
         }
 
-        Map<String, Object> json() {
-            return Json.object(
-                    "replicas",
-                    replicas,
-                    "leaders",
-                    leaders,
-                    "bytes",
-                    load.sizeBytes(),
-                    "writtenBytesPerSecond",
-                    Math.round(load.producedBytesRate()));
+        Share json() {
+            return new Share(replicas, leaders, load.sizeBytes(), Math.round(load.producedBytesRate()));
         }
     }
+
+    private record Rebalance(
+            boolean dryRun,
+            long bytesToCopy,
+            long throttleBytesPerSecond,
+            List<BrokerChange> brokers,
+            ReassignJson.Assignment plan) {}
+
+    private record BrokerChange(int brokerId, Share before, Share after) {}
+
+    private record Share(int replicas, int leaders, long bytes, long writtenBytesPerSecond) {}
 
     @Override
     protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
@@ -105,28 +107,14 @@ public final class RebalanceCommand extends ReassignVerb {
         // A replica that gets less than clients write never catches up.
         long limit = asked > 0 ? asked : COPY_BYTES_PER_SECOND + Math.round(copied.producedBytesRate());
 
-        List<Map<String, Object>> brokers = racks.keySet().stream()
-                .map(id -> Json.object(
-                        "brokerId",
+        List<BrokerChange> brokers = racks.keySet().stream()
+                .map(id -> new BrokerChange(
                         id,
-                        "before",
                         Holding.of(id, parts, Map.of()).json(),
-                        "after",
                         Holding.of(id, parts, targets).json()))
                 .toList();
         context.print(Result.of(
-                Json.object(
-                        "dryRun",
-                        isDryRun,
-                        "bytesToCopy",
-                        copied.sizeBytes(),
-                        "throttleBytesPerSecond",
-                        limit,
-                        "brokers",
-                        brokers,
-                        "plan",
-                        ReassignmentFile.json(targets)),
-                out -> {
+                new Rebalance(isDryRun, copied.sizeBytes(), limit, brokers, ReassignmentFile.json(targets)), out -> {
                     print(out, racks.keySet(), parts, targets);
                     out.println(
                             targets.isEmpty()

@@ -1,6 +1,5 @@
 package io.lograft.cli.reassign;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.Move;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
@@ -161,22 +160,16 @@ final class StatusCommand extends ReassignVerb {
         return moves.stream().anyMatch(move -> move.partition().equals(partition)) ? "in-progress" : "done";
     }
 
-    private Map<String, Object> json(
+    private ReassignJson.Status json(
             List<Move> moves, Map<TopicPartition, List<Integer>> wanted, Map<TopicPartition, List<Integer>> settled) {
-        Map<String, Object> document =
-                Json.object("underWay", moves.stream().map(Move::json).toList());
-        if (file != null) {
-            document.put(
-                    "file",
-                    wanted.keySet().stream()
-                            .map(partition -> Json.object(
-                                    "topic", partition.topic(),
-                                    "partition", partition.partition(),
-                                    "wanted", wanted.get(partition),
-                                    "replicas", settled.get(partition),
-                                    "state", state(partition, moves, wanted, settled)))
-                            .toList());
-        }
-        return document;
+        List<ReassignJson.Wanted> compared = wanted.keySet().stream()
+                .map(partition -> new ReassignJson.Wanted(
+                        partition,
+                        wanted.get(partition),
+                        settled.get(partition),
+                        state(partition, moves, wanted, settled)))
+                .toList();
+        return new ReassignJson.Status(
+                moves.stream().map(Move::json).toList(), file == null ? Optional.empty() : Optional.of(compared));
     }
 }

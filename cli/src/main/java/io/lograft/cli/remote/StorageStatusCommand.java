@@ -1,5 +1,6 @@
 package io.lograft.cli.remote;
 
+import io.lograft.broker.report.Json;
 import io.lograft.broker.report.StorageFindings;
 import io.lograft.broker.report.StorageJson;
 import io.lograft.cli.CliContext;
@@ -9,6 +10,8 @@ import io.lograft.cli.Table;
 import io.lograft.client.Lograft;
 import io.lograft.client.StorageStatus;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,16 +31,25 @@ final class StorageStatusCommand extends ClusterVerb {
     @Option(names = "--partitions", description = "Show the partitions of all topics.")
     private boolean wantsPartitions;
 
+    private record Status(
+            @Json.Flat StorageJson.Stores stores,
+            List<TopicRow> topics,
+            List<StorageJson.DeletedTopic> deletedTopics) {}
+
+    private record TopicRow(
+            @Json.Flat StorageJson.StoredTopic topic,
+            @Json.IfPresent Optional<List<StorageJson.StoredPartition>> partitions) {}
+
     @Override
     protected Result run(CliContext context, Lograft cluster) {
         StorageStatus status = cluster.admin().storage().status(topic);
         Instant now = Instant.now();
         boolean hasPartitions = wantsPartitions || !topic.isEmpty();
         StorageTables tables = new StorageTables(status, now);
+        List<TopicRow> topics =
+                status.topics().stream().map(one -> json(one, hasPartitions)).toList();
         return Result.of(
-                        StorageJson.status(
-                                status, hasPartitions ? StorageJson::topicWithPartitions : StorageJson::topic, now),
-                        out -> {
+                        new Status(StorageJson.stores(status, now), topics, StorageJson.deletedTopics(status)), out -> {
                             out.print(tables.brokers());
                             tables.backups().ifPresent(out::println);
                             out.println();
@@ -63,5 +75,15 @@ final class StorageStatusCommand extends ClusterVerb {
                                         + " did not answer, so some figures are missing");
                     }
                 });
+    }
+
+    private static TopicRow json(StorageStatus.Topic topic, boolean hasPartitions) {
+        return new TopicRow(
+                StorageJson.topic(topic),
+                hasPartitions
+                        ? Optional.of(topic.partitions().stream()
+                                .map(StorageJson::partition)
+                                .toList())
+                        : Optional.empty());
     }
 }

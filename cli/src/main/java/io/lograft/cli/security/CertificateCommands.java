@@ -1,6 +1,5 @@
 package io.lograft.cli.security;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.client.Credentials;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -160,22 +160,22 @@ public final class CertificateCommands {
                     "Show each broker's mode, when its certificate expires, and who still calls it without an identity.",
             footer = {"", "Example:", "  lograft security status"})
     static final class Status extends SecurityVerb {
+        private record Protected(
+                int brokerId,
+                String mode,
+                Optional<String> certificateExpires,
+                List<String> anonymousHosts,
+                String note) {}
+
         @Override
         void run(CliContext context) {
             list(
                     access().protection().stream()
-                            .map(broker -> Json.object(
-                                    "brokerId",
+                            .map(broker -> new Protected(
                                     broker.brokerId(),
-                                    "mode",
                                     broker.mode(),
-                                    "certificateExpires",
-                                    broker.certificateExpiry()
-                                            .map(Instant::toString)
-                                            .orElse(null),
-                                    "anonymousHosts",
+                                    broker.certificateExpiry().map(Instant::toString),
                                     broker.anonymousHosts(),
-                                    "note",
                                     broker.note()))
                             .toList(),
                     "BROKER",

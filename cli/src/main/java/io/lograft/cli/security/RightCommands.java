@@ -5,7 +5,6 @@ import io.lograft.access.Names;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.report.AccessJson;
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
 import io.lograft.client.Access;
@@ -161,17 +160,9 @@ final class RightCommands {
         void run(CliContext context) {
             Access.Explanation found =
                     access().explain(Names.user(name), Operation.parse(operation), Resource.parse(resource), host);
+            record Explained(boolean allowed, boolean enforced, String reason, List<String> nearMisses) {}
             context.print(Result.of(
-                    Json.object(
-                            "allowed",
-                            found.isAllowed(),
-                            "enforced",
-                            found.isEnforced(),
-                            "reason",
-                            found.reason(),
-                            "nearMisses",
-                            found.nearMisses()),
-                    out -> {
+                    new Explained(found.isAllowed(), found.isEnforced(), found.reason(), found.nearMisses()), out -> {
                         out.println((found.isAllowed() ? "allowed: " : "denied: ") + found.reason());
                         found.nearMisses().forEach(miss -> out.println("nearly: " + miss));
                         if (!found.isEnforced()) {

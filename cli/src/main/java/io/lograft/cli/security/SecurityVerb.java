@@ -76,22 +76,25 @@ abstract class SecurityVerb implements Callable<Integer> {
         tell("removed", entries);
     }
 
+    /** Its one field is named by what was done: "added", "removed" or "written". */
+    private record Done(@Json.Flat Map<String, List<String>> things) {}
+
     /** Prints the action for each item, and for people the next steps. */
     final void tell(String done, List<?> things, String... next) {
         CliContext context = CliContext.of(spec);
         context.print(Result.of(
-                Json.object(done, things.stream().map(Object::toString).toList()), out -> {
+                new Done(Map.of(done, things.stream().map(Object::toString).toList())), out -> {
                     things.forEach(thing -> out.println(done + ": " + thing));
                     Stream.of(next).forEach(out::println);
                 }));
     }
 
-    /** Prints objects as JSON, or their values under these headings. */
-    final void list(List<Map<String, Object>> rows, String... headings) {
+    /** Prints records as JSON, or their values under these headings. */
+    final void list(List<? extends Record> rows, String... headings) {
         CliContext context = CliContext.of(spec);
         Table table = new Table(headings);
-        rows.forEach(
-                row -> table.row(row.values().stream().map(SecurityVerb::cell).toArray()));
+        rows.forEach(row -> table.row(
+                Json.fields(row).stream().map(field -> cell(field.value())).toArray()));
         context.print(Result.of(rows, table));
     }
 

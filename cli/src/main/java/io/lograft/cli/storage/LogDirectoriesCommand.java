@@ -1,6 +1,5 @@
 package io.lograft.cli.storage;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
@@ -88,20 +87,28 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
         return bytes < 0 ? "-" : bytes;
     }
 
-    private static Object json(LogDirectories answer) {
-        return Json.object(
-                "brokerId", answer.brokerId(),
-                "directories",
-                        answer.directories().stream()
-                                .map(directory -> Json.object(
-                                        "path", directory.path(),
-                                        "id", directory.id(),
-                                        "state", directory.state(),
-                                        "replicaCount", directory.replicaCount(),
-                                        "sizeBytes", directory.sizeBytes(),
-                                        "usableBytes", directory.usableBytes(),
-                                        "totalBytes", directory.totalBytes()))
-                                .toList(),
-                "moves", answer.moves().stream().map(MoveDirectoryCommand::json).toList());
+    private record BrokerDirectories(int brokerId, List<Directory> directories, List<LogDirectories.Move> moves) {}
+
+    private record Directory(
+            String path,
+            String id,
+            String state,
+            int replicaCount,
+            long sizeBytes,
+            long usableBytes,
+            long totalBytes) {}
+
+    private static BrokerDirectories json(LogDirectories answer) {
+        List<Directory> directories = answer.directories().stream()
+                .map(one -> new Directory(
+                        one.path(),
+                        one.id(),
+                        one.state(),
+                        one.replicaCount(),
+                        one.sizeBytes(),
+                        one.usableBytes(),
+                        one.totalBytes()))
+                .toList();
+        return new BrokerDirectories(answer.brokerId(), directories, answer.moves());
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.storage;
 
-import io.lograft.broker.report.Json;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.Patience;
 import io.lograft.cli.Result;
@@ -60,24 +59,15 @@ final class MoveDirectoryCommand implements Callable<Integer> {
             if (move.state().equals("failed")) {
                 throw new LograftException(ErrorCode.STORAGE_ERROR, move.failure());
             }
-            context.print(Result.of(json(move), topic + "-" + partition + " is in " + move.to() + " now"));
+            context.print(Result.of(move, topic + "-" + partition + " is in " + move.to() + " now"));
             return 0;
         }
     }
 
     private void printStarted(CliContext context) {
+        record Started(String topic, int partition, int brokerId, String to, String state) {}
         context.print(Result.of(
-                Json.object(
-                        "topic",
-                        topic,
-                        "partition",
-                        partition,
-                        "brokerId",
-                        broker,
-                        "to",
-                        directory,
-                        "state",
-                        "waiting"),
+                new Started(topic, partition, broker, directory, "waiting"),
                 topic + "-" + partition + " is on its way to " + directory));
     }
 
@@ -103,17 +93,5 @@ final class MoveDirectoryCommand implements Callable<Integer> {
             }
             Thread.sleep(POLL_MS);
         }
-    }
-
-    static Object json(LogDirectories.Move move) {
-        return Json.object(
-                "topic", move.topic(),
-                "partition", move.partition(),
-                "from", move.from(),
-                "to", move.to(),
-                "state", move.state(),
-                "copiedBytes", move.copiedBytes(),
-                "totalBytes", move.totalBytes(),
-                "failure", move.failure());
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.cli.transaction;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.TransactionJson;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
@@ -119,8 +118,9 @@ public final class TransactionCommand extends NounCommand {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             TransactionDescription aborted = cluster.admin().transactions().abort(id);
+            record Aborted(TransactionJson.Transaction aborted) {}
             return Result.of(
-                    Json.object("aborted", TransactionJson.of(aborted, Instant.now())),
+                    new Aborted(TransactionJson.of(aborted, Instant.now())),
                     "aborted the transaction of " + id + " in "
                             + Amount.of(aborted.partitions().size(), "partition") + " and "
                             + Amount.of(aborted.groups().size(), "group"));

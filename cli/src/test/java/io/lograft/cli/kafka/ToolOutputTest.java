@@ -2,14 +2,17 @@ package io.lograft.cli.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.report.Json;
+import io.lograft.broker.report.ClusterJson;
+import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
+import io.lograft.cli.TopicJson;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.client.fake.FakeGroupAdmin;
 import io.lograft.client.fake.FakeReplicas;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +26,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,16 +202,18 @@ class ToolOutputTest {
 
     @Test
     void offsetsStandInThreeFields() {
-        Fields topic = new Fields(Json.object(
-                "name",
+        Result topic = Result.onlyAsDocument(new TopicJson.Described(
                 "orders",
-                "partitions",
+                new TopicId(1, 2),
+                false,
+                new TreeMap<>(),
                 List.of(
-                        Json.object("partition", 0, "logStart", 3, "highWatermark", 9),
-                        Json.object("partition", 1, "logStart", null, "highWatermark", null))));
-        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> true), "highWatermark"))
+                        partition(0, Optional.of(3L), Optional.of(9L)),
+                        partition(1, Optional.empty(), Optional.empty())),
+                Optional.empty()));
+        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> true), ClusterJson.Partition::highWatermark))
                 .isEqualTo("orders:0:9\norders:1:\n");
-        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> number == 0), "logStart"))
+        assertThat(TopicShapes.offsets(topic, Map.of("orders", number -> number == 0), ClusterJson.Partition::logStart))
                 .isEqualTo("orders:0:3\n");
     }
 
@@ -334,5 +341,27 @@ class ToolOutputTest {
                 .hasLineCount(1);
         assertThat(run("kafka-topics.sh", "--describe", "--topic", "x.*")).isEqualTo(1);
         assertThat(err).isEqualTo("error: USAGE: no topic matches 'x.*'\n");
+    }
+
+    private static ClusterJson.Partition partition(int number, Optional<Long> start, Optional<Long> end) {
+        Optional<Long> none = Optional.empty();
+        List<Integer> one = List.of(1);
+        return new ClusterJson.Partition(
+                number,
+                1,
+                0,
+                0,
+                one,
+                one,
+                List.of(),
+                start,
+                end,
+                end,
+                end,
+                none,
+                none,
+                Optional.empty(),
+                "ok",
+                Optional.empty());
     }
 }

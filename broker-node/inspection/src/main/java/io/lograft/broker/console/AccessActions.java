@@ -9,37 +9,34 @@ import io.lograft.access.Quota;
 import io.lograft.access.RoleMember;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.report.AccessJson;
-import io.lograft.broker.report.Json;
 import io.lograft.client.Access;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** The changes of users, ACLs and quotas. */
 record AccessActions(Visit visit) {
 
     /** Refuses a name that has a password, whose clients would be shut out by a new one. */
-    Map<String, Object> createUser() {
+    void createUser() {
         String user = user();
         if (access().entries().stream()
                 .anyMatch(entry ->
                         entry instanceof StoredPassword stored && stored.user().equals(user))) {
             throw new IllegalArgumentException("the user '" + user + "' exists already");
         }
-        return setPassword();
+        setPassword();
     }
 
-    Map<String, Object> setPassword() {
+    void setPassword() {
         String user = Names.checkUser(user());
         if (user.contains(":")) {
             throw new IllegalArgumentException("the name of a user with a password must not contain a colon");
         }
         access().setPassword(user, visit.query().text("password"));
-        return Json.object();
     }
 
     /** Replaces the user's roles. */
-    Map<String, Object> setRoles() {
+    void setRoles() {
         String user = user();
         List<RoleMember> wanted = Stream.of(visit.query().text("roles").split(",", -1))
                 .map(role -> role.strip().replaceFirst("^" + Names.ROLE, ""))
@@ -54,31 +51,26 @@ record AccessActions(Visit visit) {
         if (!wanted.isEmpty() || !dropped.isEmpty()) {
             access().alter(wanted, dropped);
         }
-        return Json.object();
     }
 
-    Map<String, Object> block() {
+    void block() {
         access().put(new BlockedUser(user()));
-        return Json.object();
     }
 
-    Map<String, Object> unblock() {
+    void unblock() {
         access().remove(new BlockedUser(user()));
-        return Json.object();
     }
 
-    Map<String, Object> deleteUser() {
+    void deleteUser() {
         List<AccessEntry> theirs = AccessJson.lostBy(user(), access().entries());
         if (theirs.isEmpty()) {
             throw new IllegalArgumentException("'" + user() + "' has no password, role, quota or ACL that allows");
         }
         access().alter(List.of(), theirs);
-        return Json.object();
     }
 
-    Map<String, Object> createAcl() {
+    void createAcl() {
         access().put(rule(visit.query()));
-        return Json.object();
     }
 
     static AccessRule rule(Query query) {
@@ -95,9 +87,8 @@ record AccessActions(Visit visit) {
         };
     }
 
-    Map<String, Object> setQuota() {
+    void setQuota() {
         access().put(quota(visit.query()));
-        return Json.object();
     }
 
     static Quota quota(Query query) {
@@ -109,21 +100,20 @@ record AccessActions(Visit visit) {
         return new Quota(owner, Quota.Kind.parse(query.required("quota")), Double.parseDouble(limit));
     }
 
-    Map<String, Object> deleteAcl() {
-        return delete(AccessRule.class, "ACL");
+    void deleteAcl() {
+        delete(AccessRule.class, "ACL");
     }
 
-    Map<String, Object> deleteQuota() {
-        return delete(Quota.class, "quota");
+    void deleteQuota() {
+        delete(Quota.class, "quota");
     }
 
-    private Map<String, Object> delete(Class<? extends AccessEntry> kind, String word) {
+    private void delete(Class<? extends AccessEntry> kind, String word) {
         String key = visit.query().required("id");
         access().remove(access().entries().stream()
                 .filter(entry -> kind.isInstance(entry) && entry.key().equals(key))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("this " + word + " does not exist any more")));
-        return Json.object();
     }
 
     private String user() {

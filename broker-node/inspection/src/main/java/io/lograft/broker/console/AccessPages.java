@@ -5,47 +5,58 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
+import io.lograft.broker.console.Query.Paged;
 import io.lograft.broker.report.AccessJson;
+import io.lograft.broker.report.Json;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The JSON of the pages about users, ACLs and quotas. */
 record AccessPages(Visit visit) {
+    record UserList(
+            @Json.Flat Paged<AccessJson.User> page,
+            @Json.Flat Rights rights) {}
 
-    Map<String, Object> users() {
-        List<Map<String, Object>> users = AccessJson.users(
-                        visit.admin().access().entries())
-                .stream()
-                .filter(user -> visit.query().admits(user.get("user").toString()))
-                .toList();
-        return withRights(visit.query().page(users, user -> user), Operation.ALTER_ACCESS);
-    }
+    record AclList(
+            @Json.Flat Paged<Keyed<AccessJson.Acl>> page,
+            @Json.Flat Rights rights) {}
 
-    Map<String, Object> acls() {
-        return withRights(page(AccessRule.class, AccessJson::rule), Operation.ALTER_ACCESS);
-    }
-
-    Map<String, Object> quotas() {
-        return withRights(page(Quota.class, AccessJson::quota), Operation.ALTER_CONFIGS);
-    }
+    record QuotaList(
+            @Json.Flat Paged<Keyed<AccessJson.QuotaLimit>> page,
+            @Json.Flat Rights rights) {}
 
     /** A row is deleted by its key, since its text may be ambiguous: a name can end with a star. */
-    private <E extends AccessEntry> Map<String, Object> page(Class<E> kind, Function<E, Map<String, Object>> json) {
+    record Keyed<R>(@Json.Flat R row, String id) {}
+
+    record Rights(Optional<String> denial, boolean isEnforced) {}
+
+    UserList users() {
+        List<AccessJson.User> users = AccessJson.users(visit.admin().access().entries()).stream()
+                .filter(user -> visit.query().admits(user.user()))
+                .toList();
+        return new UserList(visit.query().page(users, user -> user), rights(Operation.ALTER_ACCESS));
+    }
+
+    AclList acls() {
+        return new AclList(page(AccessRule.class, AccessJson::rule), rights(Operation.ALTER_ACCESS));
+    }
+
+    QuotaList quotas() {
+        return new QuotaList(page(Quota.class, AccessJson::quota), rights(Operation.ALTER_CONFIGS));
+    }
+
+    private <E extends AccessEntry, R> Paged<Keyed<R>> page(Class<E> kind, Function<E, R> row) {
         List<E> entries = visit.admin().access().entries().stream()
                 .filter(entry -> kind.isInstance(entry) && visit.query().admits(entry.toString()))
                 .map(kind::cast)
                 .toList();
-        return visit.query().page(entries, entry -> {
-            Map<String, Object> row = json.apply(entry);
-            row.put("id", entry.key());
-            return row;
-        });
+        return visit.query().page(entries, entry -> new Keyed<>(row.apply(entry), entry.key()));
     }
 
-    private Map<String, Object> withRights(Map<String, Object> page, Operation toChange) {
-        page.put("denial", visit.denial(toChange, Resource.CLUSTER));
-        page.put("isEnforced", visit.caller().gatekeeper().isEnforcing());
-        return page;
+    private Rights rights(Operation toChange) {
+        return new Rights(
+                visit.denial(toChange, Resource.CLUSTER),
+                visit.caller().gatekeeper().isEnforcing());
     }
 }

@@ -6,19 +6,36 @@ import io.lograft.broker.report.BrokerFindings;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
-import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
 import io.lograft.model.ErrorCode;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** The JSON of a broker's page. What the cluster knows of the broker is shown also while the broker does not answer. */
 record BrokerPages(Visit visit) {
 
-    Map<String, Object> broker() {
+    record BrokerPage(
+            @Json.Flat ClusterJson.Broker broker,
+            Optional<Absence> absence,
+            List<String> nextSteps,
+            Optional<String> denial,
+            Optional<OwnView> own,
+            Optional<String> silence) {}
+
+    record Absence(String reason, Optional<Instant> sinceMs, Optional<Long> ageMs) {}
+
+    /** What only the broker itself knows. */
+    record OwnView(List<Directory> directories, List<Operations.Setting> settings, Optional<BrokerProcess> process) {}
+
+    record Directory(String path, String state, int replicaCount, long sizeBytes, long usableBytes, long totalBytes) {}
+
+    record BrokerProcess(
+            String version, String javaVersion, long uptimeMs, int coreCount, long heapUsedBytes, long heapMaxBytes) {}
+
+    BrokerPage broker() {
         Admin admin = visit.admin();
         long id = visit.query().number("id");
         ClusterDescription cluster = admin.describeCluster();
@@ -26,71 +43,64 @@ record BrokerPages(Visit visit) {
                 .filter(one -> one.id() == id)
                 .findFirst()
                 .orElseThrow(() -> new LograftException(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id));
-        Map<String, Object> page = ClusterJson.broker(broker);
-        page.put("absence", broker.isFenced() || broker.isDraining() ? absence(broker.id()) : null);
-        page.put("nextSteps", BrokerFindings.nextSteps(cluster, broker));
-        page.put("denial", visit.denial(Operation.ALTER, Resource.CLUSTER));
+        Optional<Absence> absence = broker.isFenced() || broker.isDraining() ? absence(broker.id()) : Optional.empty();
+        Optional<OwnView> own = Optional.empty();
+        Optional<String> silence = Optional.empty();
         try {
-            page.put("own", broker.isFenced() ? null : own(broker.id()));
-            page.put("silence", null);
+            own = broker.isFenced() ? Optional.empty() : Optional.of(own(broker.id()));
         } catch (LograftException failed) {
             if (failed.code().isDenial()) {
                 throw failed;
             }
             // It may have died so recently that the controller has not noticed.
-            page.put("own", null);
-            page.put("silence", failed.reason());
+            silence = Optional.of(failed.reason());
         }
-        return page;
+        return new BrokerPage(
+                ClusterJson.broker(broker),
+                absence,
+                BrokerFindings.nextSteps(cluster, broker),
+                visit.denial(Operation.ALTER, Resource.CLUSTER),
+                own,
+                silence);
     }
 
-    private Map<String, Object> absence(int id) {
+    private Optional<Absence> absence(int id) {
         return visit.admin().describeFencing().stream()
                 .filter(fencing -> fencing.brokerId() == id)
                 .findFirst()
-                .map(BrokerPages::json)
-                .orElse(null);
+                .map(fencing -> new Absence(
+                        fencing.reason(), fencing.since(), fencing.since().map(BrokerPages::ageMs)));
     }
 
-    private static Map<String, Object> json(BrokerFencing fencing) {
-        return Json.object(
-                "reason", fencing.reason(),
-                "sinceMs", fencing.since().map(Instant::toEpochMilli).orElse(null),
-                "ageMs", fencing.since().map(BrokerPages::ageMs).orElse(null));
-    }
-
-    /** What only the broker itself knows. */
-    private Map<String, Object> own(int id) {
+    private OwnView own(int id) {
         Operations operations = visit.admin().operations();
-        List<Map<String, Object>> directories = visit.admin().describeLogDirectories(id).directories().stream()
-                .map(directory -> Json.object(
-                        "path", directory.path(),
-                        "state", directory.state(),
-                        "replicaCount", directory.replicaCount(),
-                        "sizeBytes", directory.sizeBytes(),
-                        "usableBytes", directory.usableBytes(),
-                        "totalBytes", directory.totalBytes()))
+        List<Directory> directories = visit.admin().describeLogDirectories(id).directories().stream()
+                .map(one -> new Directory(
+                        one.path(),
+                        one.state(),
+                        one.replicaCount(),
+                        one.sizeBytes(),
+                        one.usableBytes(),
+                        one.totalBytes()))
                 .toList();
         boolean maySeeSettings = visit.caller().may(Operation.DESCRIBE_CONFIGS, Resource.CLUSTER);
-        return Json.object(
-                "directories", directories,
-                "settings", ClusterJson.settings(maySeeSettings ? operations.brokerSettings(id) : List.of()),
-                "process",
-                        operations.runningBrokers().stream()
-                                .filter(one -> one.brokerId() == id)
-                                .findFirst()
-                                .map(BrokerPages::json)
-                                .orElse(null));
+        return new OwnView(
+                directories,
+                maySeeSettings ? operations.brokerSettings(id) : List.of(),
+                operations.runningBrokers().stream()
+                        .filter(one -> one.brokerId() == id)
+                        .findFirst()
+                        .map(BrokerPages::json));
     }
 
-    private static Map<String, Object> json(Operations.RunningBroker process) {
-        return Json.object(
-                "version", process.version(),
-                "javaVersion", process.javaVersion(),
-                "uptimeMs", ageMs(process.started()),
-                "coreCount", process.coreCount(),
-                "heapUsedBytes", process.heapUsedBytes(),
-                "heapMaxBytes", process.heapMaxBytes());
+    private static BrokerProcess json(Operations.RunningBroker process) {
+        return new BrokerProcess(
+                process.version(),
+                process.javaVersion(),
+                ageMs(process.started()),
+                process.coreCount(),
+                process.heapUsedBytes(),
+                process.heapMaxBytes());
     }
 
     private static long ageMs(Instant since) {

@@ -2,43 +2,56 @@ package io.lograft.broker.console;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.console.Query.Paged;
 import io.lograft.broker.report.ClientJson;
+import io.lograft.broker.report.Json;
 import io.lograft.client.Diagnostics;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** The JSON of the page about clients, the busiest first. */
 record ClientPages(Visit visit) {
 
-    Map<String, Object> clients() {
+    record ClientList(
+            @Json.Flat Paged<ClientJson.Client> page,
+            List<ClientJson.Client> busiest,
+            int clientCount,
+            long connectionCount,
+            double requestsRate,
+            double receivedBytesRate,
+            double sentBytesRate,
+            List<Integer> silentBrokers,
+            Optional<String> denial) {}
+
+    ClientList clients() {
         Diagnostics.Clients all = visit.admin().diagnostics().clients();
         List<Diagnostics.Client> clients = all.clients();
-        Map<String, Object> page =
-                visit.query().page(clients.stream().filter(this::isWanted).toList(), ClientJson::client);
-        // Whatever the filter and the page, the clients with the most bytes and the most requests are named.
-        page.put(
-                "busiest",
-                Stream.<ToDoubleFunction<Diagnostics.Rates>>of(
-                                rates -> rates.receivedBytes() + rates.sentBytes(), Diagnostics.Rates::requests)
-                        .flatMap(rate -> clients.stream()
+        return new ClientList(
+                visit.query().page(clients.stream().filter(this::isWanted).toList(), ClientJson::client),
+                busiest(clients),
+                clients.size(),
+                clients.stream().mapToLong(Diagnostics.Client::connectionCount).sum(),
+                sum(clients, Diagnostics.Rates::requests),
+                sum(clients, Diagnostics.Rates::receivedBytes),
+                sum(clients, Diagnostics.Rates::sentBytes),
+                all.silentBrokers(),
+                visit.denial(Operation.ALTER_CONFIGS, Resource.CLUSTER));
+    }
+
+    /** The clients with the most bytes and the most requests, whatever the filter and the page. */
+    private static List<ClientJson.Client> busiest(List<Diagnostics.Client> clients) {
+        return Stream.<ToDoubleFunction<Diagnostics.Rates>>of(
+                        rates -> rates.receivedBytes() + rates.sentBytes(), Diagnostics.Rates::requests)
+                .flatMap(
+                        rate -> clients.stream()
                                 .max(Comparator.comparingDouble(client -> rate.applyAsDouble(client.rates())))
                                 .stream())
-                        .distinct()
-                        .map(ClientJson::client)
-                        .toList());
-        page.put("clientCount", clients.size());
-        page.put(
-                "connectionCount",
-                clients.stream().mapToLong(Diagnostics.Client::connectionCount).sum());
-        page.put("requestsRate", sum(clients, Diagnostics.Rates::requests));
-        page.put("receivedBytesRate", sum(clients, Diagnostics.Rates::receivedBytes));
-        page.put("sentBytesRate", sum(clients, Diagnostics.Rates::sentBytes));
-        page.put("silentBrokers", all.silentBrokers());
-        page.put("denial", visit.denial(Operation.ALTER_CONFIGS, Resource.CLUSTER));
-        return page;
+                .distinct()
+                .map(ClientJson::client)
+                .toList();
     }
 
     private boolean isWanted(Diagnostics.Client client) {

@@ -1,12 +1,10 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
 import io.lograft.client.BrokerDrain;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** The changes of brokers, of their votes, and of moves. */
 record ClusterActions(Admin admin, Query query) {
@@ -17,36 +15,33 @@ record ClusterActions(Admin admin, Query query) {
         this(visit.admin(), visit.query());
     }
 
-    Map<String, Object> drain() {
+    record Drained(int leadershipsLeft, boolean isComplete) {}
+
+    Drained drain() {
         BrokerDrain drain = admin.drainBroker(query.id("id"));
-        return Json.object("leadershipsLeft", drain.leadershipsLeft(), "isComplete", drain.isComplete());
+        return new Drained(drain.leadershipsLeft(), drain.isComplete());
     }
 
-    Map<String, Object> forget() {
+    void forget() {
         admin.forgetBroker(query.id("id"));
-        return Json.object();
     }
 
-    Map<String, Object> addVoter() {
+    void addVoter() {
         admin.addVoter(query.id("id"), WAIT_MAX);
-        return Json.object();
     }
 
-    Map<String, Object> removeVoter() {
+    void removeVoter() {
         admin.removeVoter(query.id("id"), WAIT_MAX);
-        return Json.object();
     }
 
-    Map<String, Object> makeController() {
+    void makeController() {
         admin.transferMetadataLeadership(query.id("id"), WAIT_MAX);
-        return Json.object();
     }
 
-    Map<String, Object> cancelMove() {
+    void cancelMove() {
         TopicPartition partition = new TopicPartition(query.required("topic"), query.id("partition"));
         admin.cancelReassignments(List.of(partition)).getFirst().refusal().ifPresent(refusal -> {
             throw refusal;
         });
-        return Json.object();
     }
 }

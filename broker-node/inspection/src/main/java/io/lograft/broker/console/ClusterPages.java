@@ -1,5 +1,6 @@
 package io.lograft.broker.console;
 
+import io.lograft.broker.console.Query.Paged;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
@@ -8,44 +9,56 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.Operations;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /** The JSON of the pages about the cluster as a whole, and events. */
 record ClusterPages(Admin admin, Query query) {
+    record ClusterPage(
+            String clusterId,
+            int answeredBy,
+            int metadataVersion,
+            int topicCount,
+            int partitionCount,
+            List<String> troubles,
+            TopicPages.Load load,
+            List<Integer> silentBrokers,
+            List<ClusterJson.Broker> brokers) {}
+
+    record Health(List<String> troubles) {}
+
+    record EventList(@Json.Flat Paged<ClusterEvent> page) {}
+
+    record ClusterEvent(Instant timeMs, String kind, String text) {}
+
     ClusterPages(Visit visit) {
         this(visit.admin(), visit.query());
     }
 
-    Map<String, Object> cluster() {
+    ClusterPage cluster() {
         HealthReport health = HealthReport.ask(admin);
         ClusterDescription cluster = health.cluster();
         Operations.ClusterLoad load = admin.operations().load();
-        return Json.object(
-                "clusterId", cluster.clusterId(),
-                "answeredBy", cluster.answeredBy(),
-                "metadataVersion", cluster.metadataVersion(),
-                "topicCount", cluster.topicCount(),
-                "partitionCount", cluster.partitionCount(),
-                "troubles", health.troubles(Instant.now()),
-                "load",
-                        TopicPages.json(load.partitions().values().stream()
-                                .reduce(Operations.Load.NONE, Operations.Load::plus)),
-                "silentBrokers", load.silentBrokers(),
-                "brokers", cluster.brokers().stream().map(ClusterJson::broker).toList());
+        return new ClusterPage(
+                cluster.clusterId(),
+                cluster.answeredBy(),
+                cluster.metadataVersion(),
+                cluster.topicCount(),
+                cluster.partitionCount(),
+                health.troubles(Instant.now()),
+                TopicPages.json(
+                        load.partitions().values().stream().reduce(Operations.Load.NONE, Operations.Load::plus)),
+                load.silentBrokers(),
+                cluster.brokers().stream().map(ClusterJson::broker).toList());
     }
 
     /** For the mark that every page has. */
-    Map<String, Object> health() {
-        return Json.object("troubles", HealthReport.ask(admin).troubles(Instant.now()));
+    Health health() {
+        return new Health(HealthReport.ask(admin).troubles(Instant.now()));
     }
 
-    Map<String, Object> events() {
+    EventList events() {
         List<Operations.Event> events = admin.operations().events(0).reversed().stream()
                 .filter(event -> query.admits(event.text()))
                 .toList();
-        return query.page(
-                events,
-                event ->
-                        Json.object("timeMs", event.time().toEpochMilli(), "kind", event.kind(), "text", event.text()));
+        return new EventList(query.page(events, event -> new ClusterEvent(event.time(), event.kind(), event.text())));
     }
 }

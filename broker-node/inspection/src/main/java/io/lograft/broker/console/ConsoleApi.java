@@ -1,86 +1,126 @@
 package io.lograft.broker.console;
 
+import io.lograft.broker.report.MirrorJson;
+import io.lograft.broker.report.StorageJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The table of the JSON below {@code /api/}. {@link ConsoleHandler} guards each entry, and audits each change. */
 final class ConsoleApi {
     /** By path, for GET. */
-    final Map<String, Function<Visit, Object>> views = new LinkedHashMap<>();
+    final Map<String, Route<?>> views = new LinkedHashMap<>();
     /** By path, for POST. */
-    final Map<String, Function<Visit, Object>> changes = new LinkedHashMap<>();
+    final Map<String, Route<?>> changes = new LinkedHashMap<>();
+
+    /** The type of the answer is named, because the pages' {@code answers.d.ts} is generated from it. */
+    record Route<A extends Record>(Class<A> answer, Function<Visit, A> work) {}
+
+    /** The answer to a change that has nothing to tell. */
+    record Done() {}
 
     ConsoleApi() {
-        views.put("cluster", visit -> new ClusterPages(visit).cluster());
-        views.put("health", visit -> new ClusterPages(visit).health());
-        views.put("broker", visit -> new BrokerPages(visit).broker());
-        views.put("events", visit -> new ClusterPages(visit).events());
-        views.put("history", visit -> new HistoryPages(visit).history());
-        changes.put("drain-broker", visit -> new ClusterActions(visit).drain());
-        changes.put("forget-broker", visit -> new ClusterActions(visit).forget());
-        changes.put("add-voter", visit -> new ClusterActions(visit).addVoter());
-        changes.put("remove-voter", visit -> new ClusterActions(visit).removeVoter());
-        changes.put("make-controller", visit -> new ClusterActions(visit).makeController());
-        changes.put("cancel-move", visit -> new ClusterActions(visit).cancelMove());
+        view("cluster", ClusterPages.ClusterPage.class, visit -> new ClusterPages(visit).cluster());
+        view("health", ClusterPages.Health.class, visit -> new ClusterPages(visit).health());
+        view("broker", BrokerPages.BrokerPage.class, visit -> new BrokerPages(visit).broker());
+        view("events", ClusterPages.EventList.class, visit -> new ClusterPages(visit).events());
+        view("history", HistoryPages.Charts.class, visit -> new HistoryPages(visit).history());
+        change("drain-broker", ClusterActions.Drained.class, visit -> new ClusterActions(visit).drain());
+        change("forget-broker", visit -> new ClusterActions(visit).forget());
+        change("add-voter", visit -> new ClusterActions(visit).addVoter());
+        change("remove-voter", visit -> new ClusterActions(visit).removeVoter());
+        change("make-controller", visit -> new ClusterActions(visit).makeController());
+        change("cancel-move", visit -> new ClusterActions(visit).cancelMove());
 
-        views.put("topics", visit -> new TopicPages(visit).topics());
-        views.put("topic", visit -> new TopicPages(visit).topic());
-        views.put("consumers", visit -> new HistoryPages(visit).consumers());
-        views.put("moves", visit -> new TopicPages(visit).moves());
-        changes.put("create-topic", visit -> new TopicActions(visit).create());
-        changes.put("configure-topic", visit -> new TopicActions(visit).configure());
-        changes.put("grow-topic", visit -> new TopicActions(visit).grow());
-        changes.put("delete-topic", visit -> new TopicActions(visit).delete());
-        changes.put("restore-topic", visit -> new TopicActions(visit).restore());
-        changes.put("produce", visit -> new TopicActions(visit).produce());
+        view("topics", TopicPages.TopicList.class, visit -> new TopicPages(visit).topics());
+        view("topic", TopicPages.TopicPage.class, visit -> new TopicPages(visit).topic());
+        view("consumers", HistoryPages.ReaderList.class, visit -> new HistoryPages(visit).consumers());
+        view("moves", TopicPages.MoveList.class, visit -> new TopicPages(visit).moves());
+        change("create-topic", visit -> new TopicActions(visit).create());
+        change("configure-topic", visit -> new TopicActions(visit).configure());
+        change("grow-topic", visit -> new TopicActions(visit).grow());
+        change("delete-topic", visit -> new TopicActions(visit).delete());
+        change("restore-topic", TopicActions.Restored.class, visit -> new TopicActions(visit).restore());
+        change("produce", TopicActions.Produced.class, visit -> new TopicActions(visit).produce());
 
         GroupSamples samples = new GroupSamples();
-        views.put("groups", visit -> new GroupPages(visit).list());
-        views.put("group", visit -> new GroupPages(visit).group(samples));
-        views.put("reset-plan", visit -> new GroupActions(visit).resetPlan());
-        changes.put("reset", visit -> new GroupActions(visit).reset());
-        changes.put("delete-offsets", visit -> new GroupActions(visit).deleteOffsets());
-        changes.put("delete-group", visit -> new GroupActions(visit).delete());
+        view("groups", GroupPages.GroupList.class, visit -> new GroupPages(visit).list());
+        view("group", GroupPages.GroupPage.class, visit -> new GroupPages(visit).group(samples));
+        view("reset-plan", GroupActions.ResetPlan.class, visit -> new GroupActions(visit).resetPlan());
+        change("reset", GroupActions.FormerOffsets.class, visit -> new GroupActions(visit).reset());
+        change("delete-offsets", visit -> new GroupActions(visit).deleteOffsets());
+        change("delete-group", visit -> new GroupActions(visit).delete());
 
-        views.put("queues", visit -> new QueuePages(visit).list());
-        views.put("queue", visit -> new QueuePages(visit).queue());
-        views.put("topic-queues", visit -> new QueuePages(visit).ofTopic());
-        views.put("queue-reset-plan", visit -> new QueueActions(visit).resetPlan());
-        changes.put("create-queue", visit -> new QueueActions(visit).create());
-        changes.put("configure-queue", visit -> new QueueActions(visit).configure());
-        changes.put("retry-queue", visit -> new QueueActions(visit).retry());
-        changes.put("redrive-queue", visit -> new QueueActions(visit).redrive());
-        changes.put("redrive-letters", visit -> new QueueActions(visit).redriveChosen());
-        changes.put("reset-queue", visit -> new QueueActions(visit).reset());
-        changes.put("delete-queue", visit -> new QueueActions(visit).delete());
+        view("queues", QueuePages.QueueList.class, visit -> new QueuePages(visit).list());
+        view("queue", QueuePages.QueuePage.class, visit -> new QueuePages(visit).queue());
+        view("topic-queues", QueuePages.QueuesOfTopic.class, visit -> new QueuePages(visit).ofTopic());
+        view("queue-reset-plan", QueueActions.QueueResetPlan.class, visit -> new QueueActions(visit).resetPlan());
+        change("create-queue", visit -> new QueueActions(visit).create());
+        change("configure-queue", visit -> new QueueActions(visit).configure());
+        change("retry-queue", QueueActions.Retried.class, visit -> new QueueActions(visit).retry());
+        change("redrive-queue", QueueActions.Redriven.class, visit -> new QueueActions(visit).redrive());
+        change("redrive-letters", QueueActions.Redriven.class, visit -> new QueueActions(visit).redriveChosen());
+        change("reset-queue", visit -> new QueueActions(visit).reset());
+        change("delete-queue", visit -> new QueueActions(visit).delete());
 
-        views.put("transactions", visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
+        view(
+                "transactions",
+                TransactionPages.TransactionList.class,
+                visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
 
-        views.put("mirrors", visit -> new MirrorPages(visit).list());
-        views.put("mirror", visit -> new MirrorPages(visit).mirror());
-        changes.put("pause-mirror", visit -> new MirrorActions(visit).pause());
-        changes.put("resume-mirror", visit -> new MirrorActions(visit).resume());
-        changes.put("promote-mirror", visit -> new MirrorActions(visit).promote());
-        changes.put("fail-over-mirror", visit -> new MirrorActions(visit).failOver());
-        changes.put("delete-mirror", visit -> new MirrorActions(visit).delete());
+        view("mirrors", MirrorPages.MirrorList.class, visit -> new MirrorPages(visit).list());
+        view("mirror", MirrorPages.MirrorPage.class, visit -> new MirrorPages(visit).mirror());
+        change("pause-mirror", visit -> new MirrorActions(visit).pause());
+        change("resume-mirror", visit -> new MirrorActions(visit).resume());
+        change("promote-mirror", MirrorJson.MirrorEnding.class, visit -> new MirrorActions(visit).promote());
+        change("fail-over-mirror", MirrorJson.MirrorEnding.class, visit -> new MirrorActions(visit).failOver());
+        change("delete-mirror", visit -> new MirrorActions(visit).delete());
 
-        views.put("storage", visit -> new StoragePages(visit).status());
-        changes.put("check-storage", visit -> new StoragePages(visit).check());
+        view("storage", StoragePages.StoragePage.class, visit -> new StoragePages(visit).status());
+        change("check-storage", StorageJson.CheckedStores.class, visit -> new StoragePages(visit).check());
 
-        views.put("clients", visit -> new ClientPages(visit).clients());
-        views.put("users", visit -> new AccessPages(visit).users());
-        views.put("acls", visit -> new AccessPages(visit).acls());
-        views.put("quotas", visit -> new AccessPages(visit).quotas());
-        changes.put("create-user", visit -> new AccessActions(visit).createUser());
-        changes.put("set-password", visit -> new AccessActions(visit).setPassword());
-        changes.put("set-roles", visit -> new AccessActions(visit).setRoles());
-        changes.put("block-user", visit -> new AccessActions(visit).block());
-        changes.put("unblock-user", visit -> new AccessActions(visit).unblock());
-        changes.put("delete-user", visit -> new AccessActions(visit).deleteUser());
-        changes.put("create-acl", visit -> new AccessActions(visit).createAcl());
-        changes.put("set-quota", visit -> new AccessActions(visit).setQuota());
-        changes.put("delete-acl", visit -> new AccessActions(visit).deleteAcl());
-        changes.put("delete-quota", visit -> new AccessActions(visit).deleteQuota());
+        view("clients", ClientPages.ClientList.class, visit -> new ClientPages(visit).clients());
+        view("users", AccessPages.UserList.class, visit -> new AccessPages(visit).users());
+        view("acls", AccessPages.AclList.class, visit -> new AccessPages(visit).acls());
+        view("quotas", AccessPages.QuotaList.class, visit -> new AccessPages(visit).quotas());
+        change("create-user", visit -> new AccessActions(visit).createUser());
+        change("set-password", visit -> new AccessActions(visit).setPassword());
+        change("set-roles", visit -> new AccessActions(visit).setRoles());
+        change("block-user", visit -> new AccessActions(visit).block());
+        change("unblock-user", visit -> new AccessActions(visit).unblock());
+        change("delete-user", visit -> new AccessActions(visit).deleteUser());
+        change("create-acl", visit -> new AccessActions(visit).createAcl());
+        change("set-quota", visit -> new AccessActions(visit).setQuota());
+        change("delete-acl", visit -> new AccessActions(visit).deleteAcl());
+        change("delete-quota", visit -> new AccessActions(visit).deleteQuota());
+    }
+
+    private <A extends Record> void view(String path, Class<A> answer, Function<Visit, A> work) {
+        views.put(path, new Route<>(answer, work));
+    }
+
+    private <A extends Record> void change(String path, Class<A> answer, Function<Visit, A> work) {
+        changes.put(path, new Route<>(answer, work));
+    }
+
+    private void change(String path, Consumer<Visit> work) {
+        change(path, Done.class, visit -> {
+            work.accept(visit);
+            return new Done();
+        });
+    }
+
+    /** The type of each answer by its path, with those that {@link ConsoleHandler} gives itself. */
+    Map<String, Class<?>> answers() {
+        Map<String, Class<?>> answers = new TreeMap<>();
+        answers.put("records", RecordScan.ScanStep.class);
+        answers.put("access", ConsoleHandler.Visitor.class);
+        answers.put("sign-in", Done.class);
+        answers.put("sign-out", Done.class);
+        views.forEach((path, route) -> answers.put(path, route.answer()));
+        changes.forEach((path, route) -> answers.put(path, route.answer()));
+        return answers;
     }
 }

@@ -21,9 +21,9 @@ final class ConsoleAudit {
     private ConsoleAudit() {}
 
     /** A refused change is left out: nothing has changed, and the broker that denies a right audits that itself. */
-    static Object recording(Visit visit, Supplier<Object> change) {
+    static Record recording(Visit visit, Supplier<Record> change) {
         try {
-            Object answer = change.get();
+            Record answer = change.get();
             write(visit, "done");
             return answer;
         } catch (LograftException failed) {

@@ -37,6 +37,9 @@ public final class ConsoleHandler implements AutoCloseable {
     private static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
+    /** Who the browser is signed in as, which is empty for none. */
+    record Visitor(boolean mayChange, String user) {}
+
     private final ConsoleAccess access;
     private final Visitors visitors;
     private final UserClients clients;
@@ -69,11 +72,14 @@ public final class ConsoleHandler implements AutoCloseable {
             return;
         }
         ConsoleApi api = new ConsoleApi();
-        api.views.forEach((path, view) -> routes.get("/api/" + path, page(requests, view)));
+        api.views.forEach((path, view) -> routes.get("/api/" + path, page(requests, view.work())));
         api.changes.forEach((path, change) -> routes.add(
                 "POST",
                 "/api/" + path,
-                page(requests, visit -> ConsoleAudit.recording(visit, () -> change.apply(visit)))));
+                page(
+                        requests,
+                        visit -> ConsoleAudit.recording(
+                                visit, () -> change.work().apply(visit)))));
         routes.get("/api/records", page(searches, this::search))
                 .get("/api/access", guarded(this::describeAccess))
                 .add("POST", "/api/sign-in", guarded(this::signIn))
@@ -125,7 +131,7 @@ public final class ConsoleHandler implements AutoCloseable {
     }
 
     /** A route that calls the cluster and answers with JSON. Any method but GET and HEAD counts as a change. */
-    private Routes.Handler page(ConsoleTurns turns, Function<Visit, Object> document) {
+    private Routes.Handler page(ConsoleTurns turns, Function<Visit, ? extends Record> document) {
         return guarded(request -> {
             Caller caller = visitors.caller(request);
             boolean mayChange = mayChange(caller.identity(), request);
@@ -149,7 +155,7 @@ public final class ConsoleHandler implements AutoCloseable {
         return !who.isAnonymous() || access.mayChange(request);
     }
 
-    private Object search(Visit visit) {
+    private RecordScan.ScanStep search(Visit visit) {
         try (ReadBudget.Reading memory = reading.open(Tenant.of(visit.caller().identity()))) {
             return new RecordScan(visit, memory, decoder).run();
         }
@@ -157,19 +163,19 @@ public final class ConsoleHandler implements AutoCloseable {
 
     private WebResponse describeAccess(WebRequest request) {
         Identity who = visitors.caller(request).identity();
-        return json(Json.object("mayChange", mayChange(who, request), "user", who.isAnonymous() ? "" : who.name()));
+        return json(new Visitor(mayChange(who, request), who.isAnonymous() ? "" : who.name()));
     }
 
     private WebResponse signIn(WebRequest request) {
         String cookie = visitors.beginSession(request, visitors.caller(request).identity());
-        return json(Json.object()).with("Set-Cookie", cookie);
+        return json(new ConsoleApi.Done()).with("Set-Cookie", cookie);
     }
 
     private WebResponse signOut(WebRequest request) {
-        return json(Json.object()).with("Set-Cookie", visitors.endSession(request));
+        return json(new ConsoleApi.Done()).with("Set-Cookie", visitors.endSession(request));
     }
 
-    private static WebResponse json(Object document) {
+    private static WebResponse json(Record document) {
         return WebResponse.of(200, "application/json; charset=utf-8", Json.write(document));
     }
 

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,34 +23,38 @@ import org.slf4j.LoggerFactory;
 record GroupActions(Groups groups, Caller caller, Query query) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupActions.class);
 
+    /** The planned changes, and the argument with which {@link #reset} makes exactly those. */
+    record ResetPlan(List<PlannedOffset> moves, String offsets) {}
+
+    record PlannedOffset(String partition, OptionalLong before, long after) {}
+
+    /** The offsets before a reset, which are the way back. */
+    record FormerOffsets(String former) {}
+
     GroupActions(Visit visit) {
         this(visit.admin().groups(), visit.caller(), visit.query());
     }
 
-    Map<String, Object> delete() {
+    void delete() {
         groups.delete(query.required("group"));
-        return Json.object();
     }
 
-    Map<String, Object> deleteOffsets() {
+    void deleteOffsets() {
         query.required("topic");
         groups.deleteOffsets(query.required("group"), chosen());
-        return Json.object();
     }
 
-    /** The planned changes, and the argument with which {@link #reset} makes exactly those. */
-    Map<String, Object> resetPlan() {
+    ResetPlan resetPlan() {
         List<OffsetMove> moves = plan();
-        return Json.object(
-                "moves",
-                json(moves),
-                "offsets",
+        return new ResetPlan(
+                moves.stream()
+                        .map(move -> new PlannedOffset(move.topicPartition().toString(), move.before(), move.after()))
+                        .toList(),
                 PartitionList.write(
                         moves.stream().collect(Collectors.toMap(OffsetMove::topicPartition, OffsetMove::after))));
     }
 
-    /** Answers with the former offsets, which are the way back. */
-    Map<String, Object> reset() {
+    FormerOffsets reset() {
         String group = query.text("group");
         Map<TopicPartition, Long> offsets = PartitionList.parse(query.text("offsets"));
         // The SDK calls a topic unknown if the user may not see it.
@@ -62,7 +67,7 @@ record GroupActions(Groups groups, Caller caller, Query query) {
                 Json.write(group),
                 PartitionList.write(former),
                 PartitionList.write(offsets));
-        return Json.object("former", PartitionList.write(former));
+        return new FormerOffsets(PartitionList.write(former));
     }
 
     private void demandRead(String topic) {
@@ -96,17 +101,5 @@ record GroupActions(Groups groups, Caller caller, Query query) {
                     "the group has committed nothing" + (topic.isEmpty() ? "" : " in " + topic));
         }
         return partitions;
-    }
-
-    private static List<Map<String, Object>> json(List<OffsetMove> moves) {
-        return moves.stream()
-                .map(move -> Json.object(
-                        "partition",
-                        move.topicPartition().toString(),
-                        "before",
-                        GroupPages.orNull(move.before()),
-                        "after",
-                        move.after()))
-                .toList();
     }
 }

@@ -3,6 +3,7 @@ package io.lograft.broker.console;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.console.Query.Paged;
 import io.lograft.broker.report.Explanations;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
@@ -16,6 +17,7 @@ import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,8 +25,38 @@ import java.util.stream.Collectors;
 /** The JSON of the pages about groups. */
 record GroupPages(Visit visit) {
 
+    record GroupList(@Json.Flat Paged<ListedGroup> page) {}
+
+    record ListedGroup(
+            String group,
+            String state,
+            int memberCount,
+            int coordinator,
+            OptionalLong lag,
+            Optional<Long> lagSeconds) {}
+
+    record GroupPage(
+            @Json.Flat Paged<GroupProgress> page,
+            GroupDenials denials,
+            List<Finding.Advice> findings,
+            String state,
+            List<GroupMember> members) {}
+
+    record GroupProgress(
+            @Json.Flat TopicPartition partition,
+            OptionalLong committed,
+            OptionalLong logEnd,
+            OptionalLong lag,
+            Optional<Long> lagSeconds,
+            Optional<String> memberId,
+            boolean hasFinding) {}
+
+    record GroupDenials(Optional<String> reset, Optional<String> delete) {}
+
+    record GroupMember(String memberId, String host, String clientId, int partitionCount) {}
+
     /** Lag is asked for the groups of one page only. */
-    Map<String, Object> list() {
+    GroupList list() {
         Groups groups = visit.admin().groups();
         Query query = visit.query();
         List<GroupListing> listed = QueueGroups.withoutQueues(groups.list()).stream()
@@ -34,21 +66,15 @@ record GroupPages(Visit visit) {
                 query.onPage(listed).stream().map(GroupListing::groupId).toList();
         Map<String, OptionalLong> lags = groups.lags(shown);
         Map<String, Long> lagSeconds = lagSeconds(shown);
-        return query.page(
+        return new GroupList(query.page(
                 listed,
-                group -> Json.object(
-                        "group",
+                group -> new ListedGroup(
                         group.groupId(),
-                        "state",
                         group.state(),
-                        "memberCount",
                         group.memberCount(),
-                        "coordinator",
                         group.coordinator(),
-                        "lag",
-                        orNull(lags.get(group.groupId())),
-                        "lagSeconds",
-                        lagSeconds.get(group.groupId())));
+                        lags.get(group.groupId()),
+                        Optional.ofNullable(lagSeconds.get(group.groupId())))));
     }
 
     /** From the coordinators' last samples, which cost no question to the leaders. */
@@ -60,7 +86,7 @@ record GroupPages(Visit visit) {
                                 ClusterHistory.Lag::groupId, lag -> lag.age().toSeconds(), Math::max));
     }
 
-    Map<String, Object> group(GroupSamples samples) {
+    GroupPage group(GroupSamples samples) {
         GroupDescription group = visit.admin().groups().describe(visit.query().text("group"));
         if (QueueGroups.isQueue(group.kind())) {
             throw QueueGroups.refusal(group.groupId(), "describe");
@@ -69,50 +95,29 @@ record GroupPages(Visit visit) {
         Set<TopicPartition> troubled = findings.stream()
                 .flatMap(finding -> finding.partitions().stream())
                 .collect(Collectors.toSet());
-        Map<String, Object> page = visit.query()
-                .page(
-                        group.partitions(),
-                        partition -> Json.object(
-                                "topic",
-                                partition.topicPartition().topic(),
-                                "partition",
-                                partition.topicPartition().partition(),
-                                "committed",
-                                orNull(partition.committed()),
-                                "logEnd",
-                                orNull(partition.logEnd()),
-                                "lag",
-                                orNull(partition.lag()),
-                                "lagSeconds",
-                                partition.lagTime().map(Duration::toSeconds).orElse(null),
-                                "memberId",
-                                partition.memberId().orElse(null),
-                                "hasFinding",
-                                troubled.contains(partition.topicPartition())));
         Resource resource = Resource.group(group.groupId());
-        page.put(
-                "denials",
-                Json.object(
-                        "reset",
-                        visit.denial(Operation.READ, resource),
-                        "delete",
-                        visit.denial(Operation.DELETE, resource)));
-        page.put("findings", findings.stream().map(Finding::json).toList());
-        page.put("state", group.state());
-        page.put(
-                "members",
-                group.members().stream()
-                        .map(member -> Json.object(
-                                "memberId",
-                                member.memberId(),
-                                "host",
-                                member.host(),
-                                "clientId",
-                                member.clientId(),
-                                "partitionCount",
-                                member.partitions().size()))
-                        .toList());
-        return page;
+        return new GroupPage(
+                visit.query().page(group.partitions(), partition -> progress(partition, troubled)),
+                new GroupDenials(visit.denial(Operation.READ, resource), visit.denial(Operation.DELETE, resource)),
+                Finding.json(findings),
+                group.state(),
+                group.members().stream().map(GroupPages::member).toList());
+    }
+
+    private static GroupProgress progress(GroupDescription.Partition partition, Set<TopicPartition> troubled) {
+        return new GroupProgress(
+                partition.topicPartition(),
+                partition.committed(),
+                partition.logEnd(),
+                partition.lag(),
+                partition.lagTime().map(Duration::toSeconds),
+                partition.memberId(),
+                troubled.contains(partition.topicPartition()));
+    }
+
+    private static GroupMember member(GroupDescription.Member member) {
+        int partitionCount = member.partitions().size();
+        return new GroupMember(member.memberId(), member.host(), member.clientId(), partitionCount);
     }
 
     private List<Finding> explain(GroupDescription group, GroupSamples samples) {
@@ -125,9 +130,5 @@ record GroupPages(Visit visit) {
             // The rest of the page is needed most while the cluster is in trouble.
             return List.of(Finding.unexplained(failed.getMessage()));
         }
-    }
-
-    static Long orNull(OptionalLong number) {
-        return number.isPresent() ? number.getAsLong() : null;
     }
 }

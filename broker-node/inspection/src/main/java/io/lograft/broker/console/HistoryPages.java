@@ -1,52 +1,57 @@
 package io.lograft.broker.console;
 
+import io.lograft.broker.console.Query.Paged;
 import io.lograft.broker.report.Json;
 import io.lograft.client.ClusterHistory;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** The JSON of the charts, and of the groups that read a topic. */
 record HistoryPages(Visit visit) {
 
-    Map<String, Object> history() {
+    record Charts(
+            Instant endMs, Duration stepMs, List<Integer> silentBrokers, boolean isIncomplete, List<Series> series) {}
+
+    record Series(String measure, int brokerId, String topic, String group, List<Optional<Float>> values) {}
+
+    record ReaderList(@Json.Flat Paged<ReadingGroup> page) {}
+
+    record ReadingGroup(String group, int memberCount, long lag, long lagSeconds) {}
+
+    Charts history() {
         Query query = visit.query();
         ClusterHistory history = visit.admin().operations().history(query.text("topic"), query.text("group"));
-        return Json.object(
-                "endMs", history.end().toEpochMilli(),
-                "stepMs", history.step().toMillis(),
-                "silentBrokers", history.silentBrokers(),
-                "isIncomplete", history.isIncomplete(),
-                "series", history.series().stream().map(HistoryPages::json).toList());
+        return new Charts(
+                history.end(),
+                history.step(),
+                history.silentBrokers(),
+                history.isIncomplete(),
+                history.series().stream().map(HistoryPages::json).toList());
     }
 
-    private static Map<String, Object> json(ClusterHistory.Series series) {
-        return Json.object(
-                "measure", series.measure(),
-                "brokerId", series.brokerId(),
-                "topic", series.topic(),
-                "group", series.groupId(),
-                "values",
-                        series.values().stream()
-                                .map(value -> Float.isFinite(value) ? value : null)
-                                .toList());
+    private static Series json(ClusterHistory.Series series) {
+        List<Optional<Float>> values = series.values().stream()
+                .map(value -> Optional.of(value).filter(Float::isFinite))
+                .toList();
+        return new Series(series.measure(), series.brokerId(), series.topic(), series.groupId(), values);
     }
 
     /** The group that is furthest behind comes first. */
-    Map<String, Object> consumers() {
+    ReaderList consumers() {
         List<ClusterHistory.Lag> lags =
                 visit.admin().operations().lags(visit.query().required("topic"), List.of()).stream()
                         .sorted(Comparator.comparing(ClusterHistory.Lag::age)
                                 .reversed()
                                 .thenComparing(ClusterHistory.Lag::groupId))
                         .toList();
-        return visit.query()
-                .page(
-                        lags,
-                        lag -> Json.object(
-                                "group", lag.groupId(),
-                                "memberCount", lag.memberCount(),
-                                "lag", lag.records(),
-                                "lagSeconds", lag.age().toSeconds()));
+        return new ReaderList(visit.query().page(lags, HistoryPages::reader));
+    }
+
+    private static ReadingGroup reader(ClusterHistory.Lag lag) {
+        return new ReadingGroup(
+                lag.groupId(), lag.memberCount(), lag.records(), lag.age().toSeconds());
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.Json;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -89,16 +88,15 @@ record Query(Map<String, String> values) {
         return name.toLowerCase(Locale.ROOT).contains(text("filter").toLowerCase(Locale.ROOT));
     }
 
-    /** The rows of the page that is asked for, with how many there are in all. */
-    <T> Map<String, Object> page(List<T> all, Function<T, Object> row) {
-        return Json.object(
-                "total",
+    /** One page of a list, with the number of rows and of pages in all. */
+    record Paged<R>(int total, int page, int pages, List<R> rows) {}
+
+    /** The page that is asked for. */
+    <T, R> Paged<R> page(List<T> all, Function<T, R> row) {
+        return new Paged<>(
                 all.size(),
-                "page",
                 pageOf(all),
-                "pages",
                 pages(all),
-                "rows",
                 onPage(all).stream().map(row).toList());
     }
 

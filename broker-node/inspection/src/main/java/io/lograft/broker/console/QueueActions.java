@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.PartitionList;
 import io.lograft.broker.report.QueueWords;
 import io.lograft.client.group.OffsetTarget;
@@ -21,11 +20,20 @@ import java.util.stream.Stream;
 /** The changes of queues. */
 record QueueActions(Queues queues, String queue, Query query) {
 
+    record Retried(long retried) {}
+
+    record Redriven(String outcome) {}
+
+    /** The planned offsets, and the argument with which {@link #reset} goes to exactly those. */
+    record QueueResetPlan(List<PlannedStart> moves, String offsets) {}
+
+    record PlannedStart(String partition, long after) {}
+
     QueueActions(Visit visit) {
         this(visit.cluster().queues(), visit.query().required("queue"), visit.query());
     }
 
-    Map<String, Object> create() {
+    void create() {
         NewQueue wanted =
                 NewQueue.of(queue, List.of(query.required("topics").strip().split("[,\\s]+", 0)));
         if (!query.text("order").isEmpty()) {
@@ -40,29 +48,26 @@ record QueueActions(Queues queues, String queue, Query query) {
         if (!queues.create(wanted)) {
             throw new IllegalArgumentException("queue '" + queue + "' exists already");
         }
-        return Json.object();
     }
 
-    Map<String, Object> configure() {
+    void configure() {
         queues.alter(queue, Map.of(query.required("setting"), query.text("to").strip()), List.of());
-        return Json.object();
     }
 
     /** The key is in Base64. Without one, all pauses end. */
-    Map<String, Object> retry() {
-        return Json.object(
-                "retried",
+    Retried retry() {
+        return new Retried(
                 query.values().containsKey("key")
                         ? queues.retry(queue, Base64.getDecoder().decode(query.text("key")))
                         : queues.retry(queue));
     }
 
-    Map<String, Object> redrive() {
-        return Json.object("outcome", QueueWords.redriven(queues.redrive(queue)));
+    Redriven redrive() {
+        return new Redriven(QueueWords.redriven(queues.redrive(queue)));
     }
 
     /** A letter may have been copied to another topic, where its offset would name a different letter. */
-    Map<String, Object> redriveChosen() {
+    Redriven redriveChosen() {
         Set<Queues.LetterId> letters = Stream.of(query.required("letters").split(",", -1))
                 .map(QueueWords::letter)
                 .collect(Collectors.toSet());
@@ -70,11 +75,10 @@ record QueueActions(Queues queues, String queue, Query query) {
         if (!QueueWords.deadLetterTopic(queues.describe(queue)).equals(Optional.of(topic))) {
             throw new IllegalArgumentException("'" + topic + "' is not the dead-letter topic of queue '" + queue + "'");
         }
-        return Json.object("outcome", QueueWords.redriven(queues.redrive(queue, letters), letters.size()));
+        return new Redriven(QueueWords.redriven(queues.redrive(queue, letters), letters.size()));
     }
 
-    /** The planned offsets, and the argument with which {@link #reset} goes to exactly those. */
-    Map<String, Object> resetPlan() {
+    QueueResetPlan resetPlan() {
         OffsetTarget target = switch (query.text("to")) {
             case "earliest" -> OffsetTarget.earliest();
             case "latest" -> OffsetTarget.latest();
@@ -82,22 +86,18 @@ record QueueActions(Queues queues, String queue, Query query) {
             default -> throw new IllegalArgumentException("to must be one of earliest, latest, time");
         };
         Map<TopicPartition, Long> plan = new TreeMap<>(queues.planReset(queue, target, List.of()));
-        return Json.object(
-                "moves",
+        return new QueueResetPlan(
                 plan.entrySet().stream()
-                        .map(move -> Json.object("partition", move.getKey().toString(), "after", move.getValue()))
+                        .map(move -> new PlannedStart(move.getKey().toString(), move.getValue()))
                         .toList(),
-                "offsets",
                 PartitionList.write(plan));
     }
 
-    Map<String, Object> reset() {
+    void reset() {
         queues.reset(queue, PartitionList.parse(query.required("offsets")));
-        return Json.object();
     }
 
-    Map<String, Object> delete() {
+    void delete() {
         queues.delete(queue);
-        return Json.object();
     }
 }

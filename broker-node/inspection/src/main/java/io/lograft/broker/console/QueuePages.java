@@ -2,6 +2,7 @@ package io.lograft.broker.console;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.console.Query.Paged;
 import io.lograft.broker.report.Finding;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.report.QueueFindings;
@@ -14,30 +15,45 @@ import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.Queues;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** The JSON of the pages about queues. */
 record QueuePages(Visit visit) {
     /** Only a queue's description names its topics, and each costs a question to its coordinator and leaders. */
     private static final int SEARCHED_MAX = 100;
 
+    record QueueList(@Json.Flat Paged<QueueJson.ListedQueue> page, Optional<String> denial) {}
+
+    record QueuesOfTopic(List<QueueJson.QueueInTopic> rows, int unknownCount) {}
+
+    record QueuePage(
+            @Json.Flat QueueJson.QueueSummary summary,
+            @Json.Flat Paged<QueueJson.QueuePartition> page,
+            String rules,
+            List<Finding.Advice> findings,
+            List<Holdup> holdups,
+            boolean mayReadLetters,
+            QueueDenials denials) {}
+
+    record Holdup(@Json.Flat QueueJson.HeldRecord held, Optional<String> shownKey, String waitsFor) {}
+
+    record QueueDenials(Optional<String> read, Optional<String> configure, Optional<String> delete) {}
+
     /** Only the queues of one page are described. */
-    Map<String, Object> list() {
+    QueueList list() {
         Queues queues = visit.cluster().queues();
         List<GroupListing> listed = queues.list().stream()
                 .filter(queue -> visit.query().admits(queue.groupId()))
                 .toList();
-        Map<String, Object> page = visit.query().page(listed, queue -> QueueJson.listed(queues, queue));
-        page.put("denial", visit.denial());
-        return page;
+        return new QueueList(visit.query().page(listed, queue -> QueueJson.listed(queues, queue)), visit.denial());
     }
 
     /** The queues that read a topic, with their backlog in it. */
-    Map<String, Object> ofTopic() {
+    QueuesOfTopic ofTopic() {
         String topic = visit.query().required("topic");
         Queues queues = visit.cluster().queues();
         List<GroupListing> all = queues.list();
-        List<Map<String, Object>> rows = new ArrayList<>();
+        List<QueueJson.QueueInTopic> rows = new ArrayList<>();
         int unknownCount = Math.max(0, all.size() - SEARCHED_MAX);
         for (GroupListing listed : all.subList(0, all.size() - unknownCount)) {
             try {
@@ -49,37 +65,28 @@ record QueuePages(Visit visit) {
                 unknownCount++;
             }
         }
-        return Json.object("rows", rows, "unknownCount", unknownCount);
+        return new QueuesOfTopic(rows, unknownCount);
     }
 
-    Map<String, Object> queue() {
+    QueuePage queue() {
         QueueDescription queue = look(visit.query().required("queue"));
         long nowMs = System.currentTimeMillis();
-        Map<String, Object> page = QueueJson.queue(queue);
-        page.remove("partitions");
-        page.putAll(visit.query().page(queue.partitions(), QueueJson::partition));
-        page.put("rules", QueueWords.rules(queue));
-        page.put(
-                "findings",
-                QueueFindings.of(queue, nowMs).stream().map(Finding::json).toList());
-        page.put(
-                "holdups",
+        Resource resource = Resource.group(queue.name());
+        return new QueuePage(
+                QueueJson.summary(queue),
+                visit.query().page(queue.partitions(), QueueJson::partition),
+                QueueWords.rules(queue),
+                Finding.json(QueueFindings.of(queue, nowMs)),
                 QueueHoldup.worst(queue).stream()
                         .map(holdup -> holdup(holdup, nowMs))
-                        .toList());
-        page.put(
-                "mayReadLetters",
+                        .toList(),
                 QueueWords.deadLetterTopic(queue)
                         .filter(topic -> visit.caller().may(Operation.READ, Resource.topic(topic)))
-                        .isPresent());
-        Resource resource = Resource.group(queue.name());
-        page.put(
-                "denials",
-                Json.object(
-                        "read", visit.denial(Operation.READ, resource),
-                        "configure", visit.denial(Operation.ALTER_CONFIGS, resource),
-                        "delete", visit.denial(Operation.DELETE, resource)));
-        return page;
+                        .isPresent(),
+                new QueueDenials(
+                        visit.denial(Operation.READ, resource),
+                        visit.denial(Operation.ALTER_CONFIGS, resource),
+                        visit.denial(Operation.DELETE, resource)));
     }
 
     /** Keys are data, so a user who may not read the topics gets the counts alone. */
@@ -91,10 +98,7 @@ record QueuePages(Visit visit) {
         return mayRead && described.lag() > 0 ? queues.explain(name) : described;
     }
 
-    private static Map<String, Object> holdup(QueueHoldup holdup, long nowMs) {
-        Map<String, Object> json = QueueJson.holdup(holdup);
-        json.put("shownKey", holdup.held().key().map(QueueWords::key).orElse(null));
-        json.put("waitsFor", holdup.waitsFor(nowMs));
-        return json;
+    private static Holdup holdup(QueueHoldup holdup, long nowMs) {
+        return new Holdup(QueueJson.holdup(holdup), holdup.held().key().map(QueueWords::key), holdup.waitsFor(nowMs));
     }
 }

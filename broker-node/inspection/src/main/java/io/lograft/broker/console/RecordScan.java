@@ -2,7 +2,6 @@ package io.lograft.broker.console;
 
 import io.lograft.broker.console.ScanWindows.Direction;
 import io.lograft.broker.console.ScanWindows.Range;
-import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerOptions;
@@ -39,6 +38,21 @@ final class RecordScan {
             .pollRecordsMax(1)
             .build();
 
+    /** The origin is the place where the step began, and the cursor is where it ended. */
+    record ScanStep(
+            List<ShownRecord> records,
+            String toward,
+            String origin,
+            String cursor,
+            long span,
+            long recordsRead,
+            long bytesRead,
+            long recordsLeft,
+            long recordsBehind,
+            long unsearchedCount,
+            String obstacle,
+            List<Integer> silentPartitions) {}
+
     private final Visit visit;
     private final Query query;
     private final String topic;
@@ -74,41 +88,28 @@ final class RecordScan {
         this.isAlone = query.text("alone").equals("true");
     }
 
-    Map<String, Object> run() {
+    ScanStep run() {
         List<Integer> silent = new ArrayList<>();
         Map<Integer, TopicDescription.Log> logs = logs(silent);
         try (Consumer consumer = visit.cluster().consumerWithin(memory, Optional.empty(), READING)) {
             Map<Integer, Range> before = ranges(logs, consumer);
             int wanted = isAlone ? 1 : Math.min(HITS_MAX, query.count("wanted", HITS_MAX));
-            ScanWindows<Map<String, Object>> windows =
-                    new ScanWindows<>(direction, before, wanted, query.number("span", 0));
+            ScanWindows<ShownRecord> windows = new ScanWindows<>(direction, before, wanted, query.number("span", 0));
             read(consumer, windows);
             Map<Integer, Range> after = windows.after();
             Direction back = direction == Direction.OLDER ? Direction.NEWER : Direction.OLDER;
-            return Json.object(
-                    "records",
+            return new ScanStep(
                     windows.hits(),
-                    "toward",
                     direction == Direction.OLDER ? "older" : "newer",
-                    "origin",
                     cursor(before),
-                    "cursor",
                     cursor(after),
-                    "span",
                     windows.nextSpan(usedPart()),
-                    "recordsRead",
                     size(before, direction) - size(after, direction),
-                    "bytesRead",
                     bytesRead,
-                    "recordsLeft",
                     size(after, direction),
-                    "recordsBehind",
                     size(before, back),
-                    "unsearchedCount",
                     unsearchedCount,
-                    "obstacle",
                     obstacle,
-                    "silentPartitions",
                     silent);
         }
     }
@@ -175,7 +176,7 @@ final class RecordScan {
                 .collect(Collectors.joining("."));
     }
 
-    private void read(Consumer consumer, ScanWindows<Map<String, Object>> windows) {
+    private void read(Consumer consumer, ScanWindows<ShownRecord> windows) {
         consumer.assign(windows.unread().keySet().stream().map(this::named).toList());
         windows.unread().forEach((partition, offset) -> consumer.seek(named(partition), offset));
         long deadlineNs = System.nanoTime() + TIME_MAX.toNanos();
@@ -201,7 +202,7 @@ final class RecordScan {
         }
     }
 
-    private void take(ConsumerRecord record, ScanWindows<Map<String, Object>> windows) {
+    private void take(ConsumerRecord record, ScanWindows<ShownRecord> windows) {
         if (!windows.includes(record.partition(), record.offset())) {
             return;
         }
@@ -210,10 +211,9 @@ final class RecordScan {
         }
         bytesRead += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
         if (filter.admits(record) && hasFields(record)) {
-            Map<String, Object> shown =
-                    ShownRecord.json(record, isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST, decoder);
-            shown.put("death", ShownDeath.json(record.headers(), visit::denial));
-            windows.add(record.partition(), record.offset(), shown);
+            ShownRecord.Limits limits = isAlone ? ShownRecord.Limits.ALONE : ShownRecord.Limits.IN_LIST;
+            Optional<ShownDeath> death = ShownDeath.of(record.headers(), visit::denial);
+            windows.add(record.partition(), record.offset(), ShownRecord.of(record, limits, decoder, death));
         }
     }
 

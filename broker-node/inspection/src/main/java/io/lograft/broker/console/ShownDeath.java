@@ -2,40 +2,42 @@ package io.lograft.broker.console;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
-import io.lograft.broker.report.Json;
 import io.lograft.record.RecordHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Why a dead letter's record failed, from the headers that a queue, Kafka Connect or Spring writes. Pure. */
-final class ShownDeath {
+record ShownDeath(
+        String reason,
+        Optional<String> queue,
+        Optional<String> denial,
+        Optional<String> attempts,
+        Optional<String> topic,
+        Optional<String> partition,
+        Optional<String> offset) {
     private static final String OF_QUEUE = "__dlq.errors.";
     private static final int BYTES_MAX = 1_000;
 
-    private ShownDeath() {}
-
-    /** Null for a record that is no dead letter. {@code denial} says why the user may not do something. */
-    static Map<String, Object> json(List<RecordHeader> headers, BiFunction<Operation, Resource, String> denial) {
+    /** Empty for a record that is no dead letter. {@code denial} says why the user may not do something. */
+    static Optional<ShownDeath> of(
+            List<RecordHeader> headers, BiFunction<Operation, Resource, Optional<String>> denial) {
         Optional<String> queue = last(headers, OF_QUEUE + "group");
         Optional<String> reason = last(headers, OF_QUEUE + "message")
                 .or(() -> last(headers, "__connect.errors.exception.message"))
                 .or(() -> last(headers, "kafka_dlt-exception-message"));
         if (queue.isEmpty() && reason.isEmpty()) {
-            return null;
+            return Optional.empty();
         }
-        return Json.object(
-                "reason", reason.orElse(""),
-                "queue", queue.orElse(null),
-                "denial",
-                        queue.map(name -> denial.apply(Operation.READ, Resource.group(name)))
-                                .orElse(null),
-                "attempts", last(headers, OF_QUEUE + "delivery.count").orElse(null),
-                "topic", last(headers, OF_QUEUE + "topic").orElse(null),
-                "partition", last(headers, OF_QUEUE + "partition").orElse(null),
-                "offset", last(headers, OF_QUEUE + "offset").orElse(null));
+        return Optional.of(new ShownDeath(
+                reason.orElse(""),
+                queue,
+                queue.flatMap(name -> denial.apply(Operation.READ, Resource.group(name))),
+                last(headers, OF_QUEUE + "delivery.count"),
+                last(headers, OF_QUEUE + "topic"),
+                last(headers, OF_QUEUE + "partition"),
+                last(headers, OF_QUEUE + "offset")));
     }
 
     private static Optional<String> last(List<RecordHeader> headers, String name) {

@@ -11,13 +11,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * A record as the console shows it: text where its bytes are UTF-8, else hexadecimal digits, and cut where it is long.
  * Blocks while the decoder fetches a schema.
  */
-final class ShownRecord {
+record ShownRecord(
+        int partition,
+        long offset,
+        long timestampMs,
+        Optional<Shown> key,
+        Optional<Shown> value,
+        List<ShownHeader> headers,
+        int headerCount,
+        Optional<ShownDeath> death) {
     /** How many bytes of each part are shown, and how many headers. */
     record Limits(int keyBytes, int valueBytes, int headerBytes, int headers) {
         /** A key of Kafka Connect carries its schema, so it needs room. */
@@ -26,59 +34,70 @@ final class ShownRecord {
         static final Limits ALONE = new Limits(64 << 10, 1 << 20, 16 << 10, 100);
     }
 
-    private ShownRecord() {}
-
-    static Map<String, Object> json(ConsumerRecord record, Limits limits, RecordDecoder decoder) {
-        List<RecordHeader> all = record.headers();
-        List<Map<String, Object>> headers = all.stream()
-                .limit(limits.headers())
-                .map(header -> Json.object(
-                        "key",
-                        bytes(StandardCharsets.UTF_8.encode(header.key()), limits.headerBytes()),
-                        "value",
-                        bytes(header.value() == null ? null : ByteBuffer.wrap(header.value()), limits.headerBytes())))
-                .toList();
-        return Json.object(
-                "partition", record.partition(),
-                "offset", record.offset(),
-                "timestampMs", record.timestampMs(),
-                "key", part(record.keyBuffer(), decoder.key(record), limits.keyBytes()),
-                "value", part(record.valueBuffer(), decoder.value(record), limits.valueBytes()),
-                "headers", headers,
-                "headerCount", all.size());
-    }
-
     /** The bytes stay beside what a schema makes of them, for other ways to read them and for the export. */
-    static Map<String, Object> part(ByteBuffer whole, DecodedPart decoded, int shownMax) {
-        Map<String, Object> shown = bytes(whole, shownMax);
-        switch (decoded) {
-            case DecodedPart.Plain _ -> {}
-            case DecodedPart.Undecoded why ->
-                shown.put("schema", Json.object("id", why.schemaId(), "problem", why.reason()));
-            case DecodedPart.Decoded record ->
-                shown.put(
-                        "schema",
-                        Json.object(
-                                "id", record.schemaId(),
-                                "format", record.format().name().toLowerCase(Locale.ROOT),
-                                "typeName", record.typeName(),
-                                "json",
-                                        record.json()
-                                                .substring(
-                                                        0,
-                                                        Math.min(
-                                                                shownMax,
-                                                                record.json().length())),
-                                "isCut", record.json().length() > shownMax));
-        }
-        return shown;
+    record Shown(
+            String text,
+            boolean isBinary,
+            boolean isCut,
+            int sizeBytes,
+            @Json.IfPresent Optional<Schema> schema) {}
+
+    record ShownHeader(Shown key, Optional<Shown> value) {}
+
+    /** What the schema registry makes of a key or a value: either its content or a problem. */
+    record Schema(
+            String id,
+            @Json.IfPresent Optional<String> problem,
+            @Json.Flat Optional<DecodedText> content) {}
+
+    record DecodedText(String format, String typeName, String json, boolean isCut) {}
+
+    static ShownRecord of(ConsumerRecord record, Limits limits, RecordDecoder decoder, Optional<ShownDeath> death) {
+        List<RecordHeader> all = record.headers();
+        return new ShownRecord(
+                record.partition(),
+                record.offset(),
+                record.timestampMs(),
+                part(record.keyBuffer(), decoder.key(record), limits.keyBytes()),
+                part(record.valueBuffer(), decoder.value(record), limits.valueBytes()),
+                all.stream()
+                        .limit(limits.headers())
+                        .map(header -> header(header, limits.headerBytes()))
+                        .toList(),
+                all.size(),
+                death);
     }
 
-    /** Null for null. A character that the cut goes through is left out. */
-    static Map<String, Object> bytes(ByteBuffer whole, int shownMax) {
-        if (whole == null) {
-            return null;
-        }
+    private static ShownHeader header(RecordHeader header, int shownMax) {
+        return new ShownHeader(
+                bytes(StandardCharsets.UTF_8.encode(header.key()), shownMax, Optional.empty()),
+                Optional.ofNullable(header.value())
+                        .map(value -> bytes(ByteBuffer.wrap(value), shownMax, Optional.empty())));
+    }
+
+    private static Optional<Shown> part(ByteBuffer whole, DecodedPart decoded, int shownMax) {
+        return Optional.ofNullable(whole).map(present -> bytes(present, shownMax, schema(decoded, shownMax)));
+    }
+
+    private static Optional<Schema> schema(DecodedPart decoded, int shownMax) {
+        return switch (decoded) {
+            case DecodedPart.Plain _ -> Optional.empty();
+            case DecodedPart.Undecoded why ->
+                Optional.of(new Schema(why.schemaId(), Optional.of(why.reason()), Optional.empty()));
+            case DecodedPart.Decoded part -> {
+                String json = part.json();
+                DecodedText content = new DecodedText(
+                        part.format().name().toLowerCase(Locale.ROOT),
+                        part.typeName(),
+                        json.substring(0, Math.min(shownMax, json.length())),
+                        json.length() > shownMax);
+                yield Optional.of(new Schema(part.schemaId(), Optional.empty(), Optional.of(content)));
+            }
+        };
+    }
+
+    /** A character that the cut goes through is left out. */
+    private static Shown bytes(ByteBuffer whole, int shownMax, Optional<Schema> schema) {
         int size = whole.remaining();
         int shown = Math.min(size, shownMax);
         byte[] bytes = new byte[shown];
@@ -88,16 +107,13 @@ final class ShownRecord {
                 .newDecoder()
                 .decode(ByteBuffer.wrap(bytes, 0, shown), text, shown == size)
                 .isError();
-        return Json.object(
-                "text",
+        return new Shown(
                 isBinary
                         ? HexFormat.ofDelimiter(" ").formatHex(bytes, 0, shown)
                         : text.flip().toString(),
-                "isBinary",
                 isBinary,
-                "isCut",
                 shown < size,
-                "sizeBytes",
-                size);
+                size,
+                schema);
     }
 }

@@ -2,30 +2,38 @@ package io.lograft.broker.console;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.console.Query.Paged;
+import io.lograft.broker.report.Json;
 import io.lograft.broker.report.StorageJson;
 import io.lograft.client.StorageStatus;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** The JSON of the page about remote storage. */
 record StoragePages(Visit visit) {
+    record StoragePage(
+            @Json.Flat StorageJson.Stores stores,
+            List<StorageJson.DeletedTopic> deletedTopics,
+            @Json.Flat Paged<StorageJson.StoredTopic> page,
+            Optional<String> denial) {}
+
     /** The topics that are furthest behind come first, because there may be thousands. */
-    Map<String, Object> status() {
+    StoragePage status() {
         StorageStatus status = visit.admin().storage().status();
         List<StorageStatus.Topic> shown = status.topics().stream()
                 .filter(topic -> visit.query().admits(topic.name()))
                 .sorted(Comparator.comparingLong(topic -> -topic.behind().toMinutes()))
                 .toList();
-        Map<String, Object> json = StorageJson.status(status, StorageJson::topic, Instant.now());
-        json.remove("topics");
-        json.putAll(visit.query().page(shown, StorageJson::topic));
-        json.put("denial", visit.denial(Operation.ALTER, Resource.CLUSTER));
-        return json;
+        return new StoragePage(
+                StorageJson.stores(status, Instant.now()),
+                StorageJson.deletedTopics(status),
+                visit.query().page(shown, StorageJson::topic),
+                visit.denial(Operation.ALTER, Resource.CLUSTER));
     }
 
-    Map<String, Object> check() {
+    StorageJson.CheckedStores check() {
         return StorageJson.check(visit.admin().storage().check());
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.report.Json;
 import io.lograft.broker.report.RiskWords;
 import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
@@ -24,7 +23,11 @@ import java.util.stream.Stream;
 record TopicActions(Visit visit) {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(15);
 
-    Map<String, Object> create() {
+    record Restored(List<String> warnings) {}
+
+    record Produced(int partition, long offset) {}
+
+    void create() {
         Query query = visit.query();
         Map<String, String> settings = new LinkedHashMap<>();
         query.pairs("settings")
@@ -32,11 +35,10 @@ record TopicActions(Visit visit) {
         visit.admin()
                 .createTopic(new NewTopic(
                         query.required("topic"), query.count("partitions", 0), query.count("replicas", 0), settings));
-        return Json.object();
     }
 
     /** Without the parameter "to", the topic goes back to the brokers' value. */
-    Map<String, Object> configure() {
+    void configure() {
         Query query = visit.query();
         String name = query.required("setting");
         boolean isSet = query.values().containsKey("to");
@@ -45,22 +47,19 @@ record TopicActions(Visit visit) {
                         query.required("topic"),
                         isSet ? Map.of(name, query.text("to").strip()) : Map.of(),
                         isSet ? List.of() : List.of(name));
-        return Json.object();
     }
 
-    Map<String, Object> grow() {
+    void grow() {
         Query query = visit.query();
         query.required("partitions");
         visit.admin().addPartitions(query.required("topic"), query.count("partitions", 0));
-        return Json.object();
     }
 
-    Map<String, Object> delete() {
+    void delete() {
         visit.admin().deleteTopic(visit.query().required("topic"));
-        return Json.object();
     }
 
-    Map<String, Object> restore() {
+    Restored restore() {
         Query query = visit.query();
         String name = query.required("topic");
         RestoreAdmin.RestoredTopicReport report = visit.admin()
@@ -69,13 +68,11 @@ record TopicActions(Visit visit) {
                         name,
                         Optional.of(TopicId.parse(query.required("id"))),
                         query.text("as").isEmpty() ? name : query.text("as"));
-        return Json.object(
-                "warnings",
-                Stream.concat(report.notes().stream(), RiskWords.lines(report.groupsAtRisk()).stream())
-                        .toList());
+        return new Restored(Stream.concat(report.notes().stream(), RiskWords.lines(report.groupsAtRisk()).stream())
+                .toList());
     }
 
-    Map<String, Object> produce() {
+    Produced produce() {
         ProducerRecord record = record(visit.query());
         ProducerOptions options = ProducerOptions.builder()
                 .blockTimeout(DELIVERY_TIMEOUT)
@@ -83,7 +80,7 @@ record TopicActions(Visit visit) {
                 .build();
         try (Producer producer = visit.cluster().producer(options)) {
             RecordMetadata written = producer.send(record).join();
-            return Json.object("partition", written.partition(), "offset", written.offset());
+            return new Produced(written.partition(), written.offset());
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof LograftException refused ? refused : failed;
         }

@@ -3,6 +3,8 @@ package io.lograft.broker.console;
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.console.Query.Paged;
+import io.lograft.broker.report.Absent;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Explanations;
 import io.lograft.broker.report.Finding;
@@ -18,11 +20,13 @@ import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /** The JSON of the pages about topics and moves. Lists come from the broker's own image, as they may be long. */
@@ -46,9 +50,44 @@ final class TopicPages {
         this.query = visit.query();
     }
 
+    record TopicList(
+            @Json.Flat Paged<ListedTopic> page,
+            List<Integer> silentBrokers,
+            Optional<String> denial,
+            List<Restorable> deleted,
+            Optional<String> restoreDenial) {}
+
+    record ListedTopic(String name, int partitionCount, int replicationFactor, String state, Load load) {}
+
+    record Load(
+            long sizeBytes,
+            Optional<Long> recordCount,
+            double producedRecordsRate,
+            double producedBytesRate,
+            double fetchedBytesRate) {}
+
+    record Restorable(String name, TopicId id, int partitionCount, Optional<Long> deletedMs) {}
+
+    record TopicPage(
+            @Json.Flat Paged<PartitionRow> page,
+            List<Operations.Setting> settings,
+            Optional<Long> recordCount,
+            String state,
+            TopicDenials denials) {}
+
+    record PartitionRow(
+            @Json.Flat ClusterJson.Partition partition,
+            Optional<TransactionJson.OpenTransaction> transaction,
+            List<Finding.Advice> findings) {}
+
+    record TopicDenials(
+            Optional<String> produce, Optional<String> configure, Optional<String> grow, Optional<String> delete) {}
+
+    record MoveList(@Json.Flat Paged<Move.MoveState> page, Optional<String> denial) {}
+
     private record Listed(TopicImage topic, Operations.Load load) {}
 
-    Map<String, Object> topics() {
+    TopicList topics() {
         Operations.ClusterLoad load = admin.operations().load();
         Map<String, Operations.Load> byTopic = new HashMap<>();
         load.partitions().forEach((partition, its) -> byTopic.merge(partition.topic(), its, Operations.Load::plus));
@@ -67,23 +106,21 @@ final class TopicPages {
                         byTopic.getOrDefault(named.getKey(), Operations.Load.NONE)))
                 .sorted(Comparator.comparingDouble(weight).reversed())
                 .toList();
-        Map<String, Object> page = query.page(
-                topics,
-                listed -> Json.object(
-                        "name", listed.topic().name(),
-                        "partitionCount", listed.topic().partitions().size(),
-                        "replicationFactor", listed.topic().replicationFactor(),
-                        "state", state(listed.topic()),
-                        "load", json(listed.load())));
-        page.put("silentBrokers", load.silentBrokers());
-        page.put("denial", visit.denial());
-        page.put("deleted", caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of());
-        page.put("restoreDenial", visit.denial(Operation.ALTER, Resource.CLUSTER));
-        return page;
+        return new TopicList(
+                query.page(topics, listed -> row(listed.topic(), listed.load())),
+                load.silentBrokers(),
+                visit.denial(),
+                caller.may(Operation.DESCRIBE, Resource.CLUSTER) ? deleted() : List.of(),
+                visit.denial(Operation.ALTER, Resource.CLUSTER));
+    }
+
+    private static ListedTopic row(TopicImage topic, Operations.Load load) {
+        return new ListedTopic(
+                topic.name(), topic.partitions().size(), topic.replicationFactor(), state(topic), json(load));
     }
 
     /** The topics that can be restored, the last deletion first. One without a date was deleted a moment ago. */
-    private List<Map<String, Object>> deleted() {
+    private List<Restorable> deleted() {
         return image.remote().deletedTopics().values().stream()
                 .filter(deleted ->
                         !deleted.isPurging() && query.admits(deleted.topic().name()))
@@ -91,11 +128,11 @@ final class TopicPages {
                                 deleted.deletedMs() == 0 ? Long.MAX_VALUE : deleted.deletedMs())
                         .reversed())
                 .limit(DELETED_MAX)
-                .map(deleted -> Json.object(
-                        "name", deleted.topic().name(),
-                        "id", deleted.topic().id().toString(),
-                        "partitionCount", deleted.partitionCount(),
-                        "deletedMs", deleted.deletedMs() == 0 ? null : deleted.deletedMs()))
+                .map(deleted -> new Restorable(
+                        deleted.topic().name(),
+                        deleted.topic().id(),
+                        deleted.partitionCount(),
+                        Absent.ifZero(deleted.deletedMs())))
                 .toList();
     }
 
@@ -110,47 +147,36 @@ final class TopicPages {
         return topic.partitions().stream().anyMatch(PartitionImage::isUnderReplicated) ? "under-replicated" : "ok";
     }
 
-    Map<String, Object> topic() {
+    TopicPage topic() {
         TopicDescription topic = admin.describeTopic(query.text("topic"));
         Resource resource = Resource.topic(topic.name());
         Map<Integer, List<Finding>> findings = explain(topic);
-        Map<String, Object> page = query.page(topic.partitions(), partition -> {
-            Map<String, Object> row = row(topic, partition);
-            row.put(
-                    "findings",
-                    findings.getOrDefault(partition.number(), List.of()).stream()
-                            .map(Finding::json)
-                            .toList());
-            return row;
-        });
-        page.put(
-                "settings",
-                ClusterJson.settings(
-                        caller.may(Operation.DESCRIBE_CONFIGS, resource)
-                                ? admin.operations().topicSettings(topic.name())
-                                : List.of()));
-        page.put("recordCount", recordCount(topic));
-        page.put("state", image.topic(topic.name()).map(TopicPages::state).orElse("ok"));
-        page.put(
-                "denials",
-                Json.object(
-                        "produce", visit.denial(Operation.WRITE, resource),
-                        "configure", visit.denial(Operation.ALTER_CONFIGS, resource),
-                        "grow", visit.denial(Operation.ALTER, resource),
-                        "delete", visit.denial(Operation.DELETE, resource)));
-        return page;
+        return new TopicPage(
+                query.page(
+                        topic.partitions(),
+                        partition -> row(topic, partition, findings.getOrDefault(partition.number(), List.of()))),
+                caller.may(Operation.DESCRIBE_CONFIGS, resource)
+                        ? admin.operations().topicSettings(topic.name())
+                        : List.of(),
+                recordCount(topic),
+                image.topic(topic.name()).map(TopicPages::state).orElse("ok"),
+                new TopicDenials(
+                        visit.denial(Operation.WRITE, resource),
+                        visit.denial(Operation.ALTER_CONFIGS, resource),
+                        visit.denial(Operation.ALTER, resource),
+                        visit.denial(Operation.DELETE, resource)));
     }
 
-    /** Null while a leader does not answer. */
-    private static Long recordCount(TopicDescription topic) {
+    /** Empty while a leader does not answer. */
+    private static Optional<Long> recordCount(TopicDescription topic) {
         List<TopicDescription.Log> logs = topic.partitions().stream()
                 .flatMap(partition -> partition.log().stream())
                 .toList();
         return logs.size() < topic.partitions().size()
-                ? null
-                : logs.stream()
+                ? Optional.empty()
+                : Optional.of(logs.stream()
                         .mapToLong(log -> log.highWatermark() - log.logStart())
-                        .sum();
+                        .sum());
     }
 
     /** For the first partitions of this page that are in trouble. The causes are brokers, which not every user may see. */
@@ -178,13 +204,14 @@ final class TopicPages {
         }
     }
 
-    private Map<String, Object> row(TopicDescription topic, TopicDescription.Partition partition) {
+    private PartitionRow row(TopicDescription topic, TopicDescription.Partition partition, List<Finding> findings) {
         List<TransactionDescription.InPartition> open = ClusterJson.isHeldBack(partition)
                 ? openIn(new TopicPartition(topic.name(), partition.number()))
                 : List.of();
-        Map<String, Object> row = ClusterJson.partition(topic, partition);
-        row.put("transaction", open.isEmpty() ? null : TransactionJson.of(open.getFirst()));
-        return row;
+        return new PartitionRow(
+                ClusterJson.partition(topic, partition),
+                open.stream().findFirst().map(TransactionJson::of),
+                Finding.json(findings));
     }
 
     /** If the leader has just changed, the row shows only the last stable offset, and the next refresh asks again. */
@@ -199,7 +226,7 @@ final class TopicPages {
         }
     }
 
-    Map<String, Object> moves() {
+    MoveList moves() {
         List<String> names = image.topics().stream()
                 .filter(topic -> topic.partitions().stream()
                         .anyMatch(partition -> partition.reassignment().isPresent()))
@@ -214,17 +241,15 @@ final class TopicPages {
                                 .filter(partition -> partition.reassignment().isPresent())
                                 .map(partition -> Move.of(topic.name(), partition)))
                         .toList();
-        Map<String, Object> page = query.page(moves, move -> move.json());
-        page.put("denial", visit.denial(Operation.ALTER, Resource.CLUSTER));
-        return page;
+        return new MoveList(query.page(moves, Move::json), visit.denial(Operation.ALTER, Resource.CLUSTER));
     }
 
-    static Map<String, Object> json(Operations.Load load) {
-        return Json.object(
-                "sizeBytes", load.sizeBytes(),
-                "recordCount", load.offsetCount() < 0 ? null : load.offsetCount(),
-                "producedRecordsRate", load.producedRecordsRate(),
-                "producedBytesRate", load.producedBytesRate(),
-                "fetchedBytesRate", load.fetchedBytesRate());
+    static Load json(Operations.Load load) {
+        return new Load(
+                load.sizeBytes(),
+                Absent.ifNegative(load.offsetCount()),
+                load.producedRecordsRate(),
+                load.producedBytesRate(),
+                load.fetchedBytesRate());
     }
 }

@@ -5,6 +5,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
+import java.util.Optional;
 
 /**
  * A request below {@code /api/} with its sender.
@@ -19,17 +20,19 @@ record Visit(Query query, Caller caller, Lograft cluster, boolean mayChange) {
         return cluster.admin();
     }
 
-    /** Why a button is disabled, or null if it is not. This only informs: the brokers judge the change itself. */
-    String denial(Operation operation, Resource resource) {
+    /** Why a button is disabled, or empty if it is not. This only informs: the brokers judge the change itself. */
+    Optional<String> denial(Operation operation, Resource resource) {
         if (!mayChange) {
-            return ConsoleAccess.WHO_CHANGES;
+            return denial();
         }
         Operation named = operation == Operation.ALTER_ACCESS ? Operation.ALTER : operation;
-        return caller.may(operation, resource) ? null : "you need the right to " + named.word() + " " + resource;
+        return caller.may(operation, resource)
+                ? Optional.empty()
+                : Optional.of("you need the right to " + named.word() + " " + resource);
     }
 
     /** The same for a change whose resource the user has yet to name. */
-    String denial() {
-        return mayChange ? null : ConsoleAccess.WHO_CHANGES;
+    Optional<String> denial() {
+        return mayChange ? Optional.empty() : Optional.of(ConsoleAccess.WHO_CHANGES);
     }
 }

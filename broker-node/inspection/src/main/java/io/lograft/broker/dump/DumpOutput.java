@@ -1,16 +1,23 @@
 package io.lograft.broker.dump;
 
 import io.lograft.broker.dump.format.Document;
+import io.lograft.broker.report.Absent;
 import io.lograft.broker.report.Json;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** Prints documents in the form asked for, and counts the problems. For one thread. */
 final class DumpOutput {
     private static final String PROBLEM = "problem";
     private static final int HELD_MAX = 20_000;
+
+    private record FileStart(String file, String type, long sizeBytes) {}
+
+    private record Remark(String file, Optional<Long> position, Optional<Long> offset, String text) {}
+
+    private record Summary(String path, @Json.Flat Counts counts, boolean isGood) {}
 
     private final DumpOptions options;
     private final PrintStream out;
@@ -52,11 +59,8 @@ final class DumpOutput {
     }
 
     /** The problems since {@link #begin}, as long as they can be taken back. */
-    List<Map<String, Object>> problemsHeld() {
-        return held.stream()
-                .filter(document -> document.kind().equals(PROBLEM))
-                .map(Document::values)
-                .toList();
+    List<Document> problemsHeld() {
+        return held.stream().filter(document -> document.kind().equals(PROBLEM)).toList();
     }
 
     /** Takes back all since {@link #begin}. */
@@ -75,7 +79,7 @@ final class DumpOutput {
     /** Begins a file; the next documents belong to it. */
     void file(String path, String type, long sizeBytes) {
         counts = counts.plus(1, 0, 0, 0, 0);
-        print(Document.of("file").with("file", path).with("type", type).with("sizeBytes", sizeBytes));
+        print(new Document("file", new FileStart(path, type, sizeBytes)));
     }
 
     /** Content, as far as it is asked for. */
@@ -83,6 +87,10 @@ final class DumpOutput {
         if (options.showsContent()) {
             print(document);
         }
+    }
+
+    void content(String kind, Record fields) {
+        content(new Document(kind, fields));
     }
 
     void counted(int recordCount) {
@@ -102,24 +110,13 @@ final class DumpOutput {
     }
 
     private static Document finding(String kind, String file, long position, long offset, String text) {
-        return Document.of(kind)
-                .with("file", file)
-                .with("position", position < 0 ? null : position)
-                .with("offset", offset < 0 ? null : offset)
-                .with("text", text);
+        return new Document(kind, new Remark(file, Absent.ifNegative(position), Absent.ifNegative(offset), text));
     }
 
     /** The last line of a check. */
     void summary() {
         if (options.isVerifying()) {
-            print(Document.of("summary")
-                    .with("path", options.path())
-                    .with("files", counts.files())
-                    .with("batches", counts.batches())
-                    .with("records", counts.records())
-                    .with("problems", counts.problems())
-                    .with("notices", counts.notices())
-                    .with("isGood", counts.problems() == 0));
+            print(new Document("summary", new Summary(options.path(), counts, counts.problems() == 0)));
         }
     }
 
@@ -139,7 +136,7 @@ final class DumpOutput {
     }
 
     private void write(Document document) {
-        out.println(options.isJson() ? Json.write(document.values()) : document.toText());
+        out.println(options.isJson() ? Json.write(document) : document.toText());
         if (out.checkError()) {
             throw new OutputEndedException();
         }

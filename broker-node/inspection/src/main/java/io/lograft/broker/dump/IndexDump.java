@@ -6,6 +6,10 @@ import java.util.Optional;
 
 /** Shows the entries of an index file. Stateless. */
 final class IndexDump {
+    private record OffsetEntry(long entry, long offset, long position) {}
+
+    private record TimeEntry(long entry, long timestampMs, long offset) {}
+
     private IndexDump() {}
 
     static void dump(DumpOutput out, String path, long base) throws IOException {
@@ -35,16 +39,11 @@ final class IndexDump {
     }
 
     private static Document offsetEntry(IndexCursor entry, long offset) {
-        return Document.of("offset-index-entry")
-                .with("entry", entry.index())
-                .with("offset", offset)
-                .with("position", Integer.toUnsignedLong(entry.value()));
+        long position = Integer.toUnsignedLong(entry.value());
+        return new Document("offset-index-entry", new OffsetEntry(entry.index(), offset, position));
     }
 
     private static Document timeEntry(IndexCursor entry, long offset) {
-        return Document.of("time-index-entry")
-                .with("entry", entry.index())
-                .with("timestampMs", entry.key())
-                .with("offset", offset);
+        return new Document("time-index-entry", new TimeEntry(entry.index(), entry.key(), offset));
     }
 }

@@ -1,6 +1,5 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.format.Document;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.metadata.ratis.MetadataReader;
 import java.io.IOException;
@@ -14,6 +13,8 @@ import java.util.List;
  */
 final class MetadataDump {
     private static final int ATTEMPTS = 3;
+
+    private record Entry(long term, long index, String entry, String type, String text) {}
 
     private final DumpOutput out;
     private final DumpOptions options;
@@ -112,31 +113,19 @@ final class MetadataDump {
         }
         nextIndex = entry.index() + 1;
         if (options.isInRange(entry.index(), entry.index())) {
-            out.content(Document.of("raft-entry")
-                    .with("term", entry.term())
-                    .with("index", entry.index())
-                    .with("entry", entry.kind())
-                    .with("type", entry.type())
-                    .with("text", entry.text()));
+            out.content("raft-entry", new Entry(entry.term(), entry.index(), entry.kind(), entry.type(), entry.text()));
         }
     }
 
     /** A store or a checkpoint. The owner may delete tables while they are read, which another attempt gets over. */
     private void store(String path) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            List<Document> records = new ArrayList<>();
+            List<MetadataReader.StoredRecord> records = new ArrayList<>();
             try {
-                var position = MetadataReader.readStore(
-                        path,
-                        stored -> records.add(Document.of("metadata-record")
-                                .with("type", stored.type())
-                                .with("text", stored.text())));
+                var position = MetadataReader.readStore(path, records::add);
                 out.file(path, "metadata-store", -1);
-                out.content(Document.of("metadata-position")
-                        .with("term", position.term())
-                        .with("index", position.index())
-                        .with("imageIndex", position.imageIndex()));
-                records.forEach(out::content);
+                out.content("metadata-position", position);
+                records.forEach(stored -> out.content("metadata-record", stored));
                 return;
             } catch (IOException e) {
                 if (!ReadOnlyFiles.isDirectory(path)) {

@@ -1,9 +1,9 @@
 package io.lograft.broker.dump;
 
+import io.lograft.broker.dump.format.Document;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,12 +32,12 @@ final class PartitionDump {
      * always.
      */
     static void dump(DumpOutput out, String directory) throws IOException {
-        List<Map<String, Object>> previous = List.of();
+        List<Document> previous = List.of();
         for (int attempt = 1; ; attempt++) {
             Optional<List<String>> before = ReadOnlyFiles.list(directory);
             out.begin();
             new PartitionDump(out, directory).dump(before);
-            List<Map<String, Object>> problems = out.problemsHeld();
+            List<Document> problems = out.problemsHeld();
             boolean isStill =
                     problems.equals(previous) && ReadOnlyFiles.list(directory).equals(before);
             if (problems.isEmpty() || isStill || attempt == ATTEMPTS) {

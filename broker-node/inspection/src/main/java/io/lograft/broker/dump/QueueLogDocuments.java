@@ -1,11 +1,12 @@
 package io.lograft.broker.dump;
 
-import static io.lograft.broker.dump.format.Document.fields;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.dump.format.Document.Typed;
 import io.lograft.broker.queue.QueueHead;
 import io.lograft.broker.queue.StoredPage;
+import io.lograft.broker.report.Absent;
+import io.lograft.broker.report.Json;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.QueueHeadValue;
@@ -16,130 +17,164 @@ import io.lograft.record.DecodedRecord;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 
 /** Records of {@code __share_group_state} as values of a document. Pure. */
 final class QueueLogDocuments {
+    private record OfQueueLog(Typed queue) {}
+
+    private record NotOfQueueLog(String queue) {}
+
+    /** The fields of a key, and those of its value unless the record is a tombstone. */
+    private record Entry(
+            String queue, @Json.Flat Record key, @Json.Flat Optional<Record> value, boolean isRemoved) {}
+
+    private record TopicName(String topic) {}
+
+    private record Place(String topicId, int partition) {}
+
+    private record PageKey(@Json.Flat Place place, long incarnation, long page) {}
+
+    private record Topic(String topicId, int partitionCount) {}
+
+    private record Head(
+            int leaderEpoch,
+            long fence,
+            long writeCount,
+            long incarnation,
+            @Json.Flat Optional<State> state,
+            @Json.IfPresent Optional<List<Position>> redriven) {}
+
+    private record State(
+            long next,
+            int lastEpoch,
+            boolean isOrdered,
+            boolean hasDelays,
+            boolean isReadCommitted,
+            long lastSequence,
+            int letterPartition,
+            long dead,
+            long expired) {}
+
+    private record Position(
+            @Json.Flat Place place,
+            int leaderEpoch,
+            long offset,
+            @Json.Flat Optional<Chosen> chosen) {}
+
+    private record Chosen(List<Integer> chosenEpochs, List<Long> chosenOffsets) {}
+
+    private record Page(List<Open> records, List<Behind> keysBehind) {}
+
+    private record Open(
+            long offset,
+            Optional<String> keyHash,
+            int attempts,
+            Optional<Long> dueMs,
+            Optional<Long> sequence,
+            Optional<String> reason) {}
+
+    private record Behind(long fromOffset, String keyHash, long count, boolean isCut) {}
+
     private QueueLogDocuments() {}
 
     /** The fields of a record that has a key, or a sentence if it is none of ours: a user's topic may have the name. */
-    static Object of(DecodedRecord record) {
+    static Record of(DecodedRecord record) {
         try {
-            return decoded(QueueLogKey.parseFrom(record.key()), record.value());
+            return new OfQueueLog(decoded(QueueLogKey.parseFrom(record.key()), record.value()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException notOurs) {
-            return "not a record of the queue log: " + notOurs.getMessage();
+            return new NotOfQueueLog("not a record of the queue log: " + notOurs.getMessage());
         } catch (BufferUnderflowException cutShort) {
-            return "not a record of the queue log: its value ends too early";
+            return new NotOfQueueLog("not a record of the queue log: its value ends too early");
         }
     }
 
-    private static Map<String, Object> decoded(QueueLogKey key, byte[] value) throws InvalidProtocolBufferException {
-        Map<String, Object> fields;
+    private static Typed decoded(QueueLogKey key, byte[] value) throws InvalidProtocolBufferException {
+        boolean isRemoved = value == null;
         if (!key.getLettersTopicId().isEmpty()) {
-            fields = fields(
-                    "type",
-                    "redrive",
-                    "queue",
-                    key.getQueue(),
-                    "topicId",
-                    topicId(key.getLettersTopicId()),
-                    "partition",
-                    key.getPartition());
-            fields.putAll(value == null ? Map.of() : position(QueueLetterPosition.parseFrom(value)));
-        } else if (key.getTopicId().isEmpty()) {
-            fields = fields("type", "topic", "queue", key.getQueue(), "topic", key.getTopicName());
-            fields.putAll(value == null ? Map.of() : topic(QueueTopicValue.parseFrom(value)));
-        } else if (key.getIncarnation() == 0) {
-            fields = ofPartition("head", key);
-            fields.putAll(value == null ? Map.of() : head(QueueHeadValue.parseFrom(value)));
-        } else {
-            fields = ofPartition("page", key);
-            fields.putAll(fields("incarnation", key.getIncarnation(), "page", key.getPage()));
-            fields.putAll(value == null ? Map.of() : page(StoredPage.decode(key.getPage(), ByteBuffer.wrap(value))));
+            // A position repeats the place of its key.
+            Place letters = new Place(topicId(key.getLettersTopicId()), key.getPartition());
+            Record fields = isRemoved ? letters : position(QueueLetterPosition.parseFrom(value));
+            return new Typed("redrive", new Entry(key.getQueue(), fields, Optional.empty(), isRemoved));
         }
-        fields.put("isRemoved", value == null);
-        return fields;
-    }
-
-    private static Map<String, Object> ofPartition(String type, QueueLogKey key) {
-        return fields(
-                "type", type,
-                "queue", key.getQueue(),
-                "topicId", topicId(key.getTopicId()),
-                "partition", key.getPartition());
-    }
-
-    private static Map<String, Object> topic(QueueTopicValue topic) {
-        return fields("topicId", topicId(topic.getTopicId()), "partitionCount", topic.getPartitionCount());
-    }
-
-    private static Map<String, Object> head(QueueHeadValue stored) {
-        Map<String, Object> fields = fields(
-                "leaderEpoch", stored.getLeaderEpoch(),
-                "fence", stored.getFence(),
-                "writeCount", stored.getWriteCount(),
-                "incarnation", stored.getIncarnation());
-        if (!stored.getState().isEmpty()) {
-            QueueHead head = QueueHead.decode(stored.getState().asReadOnlyByteBuffer());
-            fields.putAll(fields(
-                    "next", head.next(),
-                    "lastEpoch", head.lastEpoch(),
-                    "isOrdered", head.rules().isOrdered(),
-                    "hasDelays", head.rules().hasDelays(),
-                    "isReadCommitted", head.rules().isolation() == Isolation.COMMITTED,
-                    "lastSequence", head.lastSequence(),
-                    "letterPartition", head.letterPartition(),
-                    "dead", head.deadCount(),
-                    "expired", head.expiredCount()));
+        if (key.getTopicId().isEmpty()) {
+            Record topic = isRemoved ? null : topic(QueueTopicValue.parseFrom(value));
+            return entry("topic", key, new TopicName(key.getTopicName()), topic);
         }
-        if (stored.getRedrivenCount() > 0) {
-            fields.put(
-                    "redriven",
-                    stored.getRedrivenList().stream()
-                            .map(QueueLogDocuments::position)
-                            .toList());
+        Place place = new Place(topicId(key.getTopicId()), key.getPartition());
+        if (key.getIncarnation() == 0) {
+            return entry("head", key, place, isRemoved ? null : head(QueueHeadValue.parseFrom(value)));
         }
-        return fields;
+        Record page = isRemoved ? null : page(StoredPage.decode(key.getPage(), ByteBuffer.wrap(value)));
+        return entry("page", key, new PageKey(place, key.getIncarnation(), key.getPage()), page);
     }
 
-    private static Map<String, Object> position(QueueLetterPosition position) {
-        Map<String, Object> fields = fields(
-                "topicId", topicId(position.getTopicId()),
-                "partition", position.getPartition(),
-                "leaderEpoch", position.getLeaderEpoch(),
-                "offset", position.getOffset());
-        if (position.getChosenOffsetsCount() > 0) {
-            fields.put("chosenEpochs", position.getChosenEpochsList());
-            fields.put("chosenOffsets", position.getChosenOffsetsList());
-        }
-        return fields;
+    private static Typed entry(String type, QueueLogKey key, Record keyFields, Record value) {
+        return new Typed(type, new Entry(key.getQueue(), keyFields, Optional.ofNullable(value), value == null));
     }
 
-    private static Map<String, Object> page(StoredPage page) {
-        return fields(
-                "records", page.records().stream().map(QueueLogDocuments::open).toList(),
-                "keysBehind",
-                        page.keysBehind().stream()
-                                .map(QueueLogDocuments::behind)
-                                .toList());
+    private static Topic topic(QueueTopicValue topic) {
+        return new Topic(topicId(topic.getTopicId()), topic.getPartitionCount());
     }
 
-    private static Map<String, Object> open(StoredPage.StoredRecord record) {
-        return fields(
-                "offset", record.offset(),
-                "keyHash", record.keyHash() == 0 ? null : HexFormat.of().toHexDigits(record.keyHash()),
-                "attempts", record.attempts(),
-                "dueMs", record.dueMs() == 0 ? null : record.dueMs(),
-                "sequence", record.sequence() == 0 ? null : record.sequence(),
-                "reason", record.sequence() == 0 ? null : record.reason());
+    private static Head head(QueueHeadValue stored) {
+        Optional<State> state = stored.getState().isEmpty()
+                ? Optional.empty()
+                : Optional.of(state(QueueHead.decode(stored.getState().asReadOnlyByteBuffer())));
+        List<Position> redriven = stored.getRedrivenList().stream()
+                .map(QueueLogDocuments::position)
+                .toList();
+        return new Head(
+                stored.getLeaderEpoch(),
+                stored.getFence(),
+                stored.getWriteCount(),
+                stored.getIncarnation(),
+                state,
+                redriven.isEmpty() ? Optional.empty() : Optional.of(redriven));
     }
 
-    private static Map<String, Object> behind(StoredPage.StoredKey key) {
-        return fields(
-                "fromOffset", key.fromOffset(),
-                "keyHash", HexFormat.of().toHexDigits(key.keyHash()),
-                "count", key.count(),
-                "isCut", key.isCut());
+    private static State state(QueueHead head) {
+        return new State(
+                head.next(),
+                head.lastEpoch(),
+                head.rules().isOrdered(),
+                head.rules().hasDelays(),
+                head.rules().isolation() == Isolation.COMMITTED,
+                head.lastSequence(),
+                head.letterPartition(),
+                head.deadCount(),
+                head.expiredCount());
+    }
+
+    private static Position position(QueueLetterPosition position) {
+        Chosen chosen = new Chosen(position.getChosenEpochsList(), position.getChosenOffsetsList());
+        return new Position(
+                new Place(topicId(position.getTopicId()), position.getPartition()),
+                position.getLeaderEpoch(),
+                position.getOffset(),
+                chosen.chosenOffsets().isEmpty() ? Optional.empty() : Optional.of(chosen));
+    }
+
+    private static Page page(StoredPage page) {
+        return new Page(
+                page.records().stream().map(QueueLogDocuments::open).toList(),
+                page.keysBehind().stream().map(QueueLogDocuments::behind).toList());
+    }
+
+    private static Open open(StoredPage.StoredRecord record) {
+        Optional<Long> sequence = Absent.ifZero(record.sequence());
+        return new Open(
+                record.offset(),
+                Absent.ifZero(record.keyHash()).map(hash -> HexFormat.of().toHexDigits(hash)),
+                record.attempts(),
+                Absent.ifZero(record.dueMs()),
+                sequence,
+                sequence.map(dead -> record.reason()));
+    }
+
+    private static Behind behind(StoredPage.StoredKey key) {
+        return new Behind(key.fromOffset(), HexFormat.of().toHexDigits(key.keyHash()), key.count(), key.isCut());
     }
 
     private static String topicId(ByteString bytes) {

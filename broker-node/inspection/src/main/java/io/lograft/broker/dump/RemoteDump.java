@@ -1,6 +1,5 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.format.Document;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -16,11 +15,28 @@ import io.lograft.broker.remote.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 
 /** Shows or checks an object, a page or a manifest of remote storage, which must have the name of its key. */
 final class RemoteDump {
     private static final int SIZE_BYTES_MAX = 256 << 20;
+
+    private record ManifestHead(
+            String topic,
+            int partition,
+            long generation,
+            boolean backup,
+            long startOffset,
+            long endOffset,
+            long sizeBytes,
+            Map<String, String> settings) {}
+
+    private record ManifestEntry(long baseOffset, long nextOffset, long sizeBytes, long maxTimestampMs, String name) {}
+
+    private record Aborted(long producerId, long firstOffset, long lastOffset) {}
+
+    private record ProducerState(long producerId, short producerEpoch, int lastSequence, long lastOffset) {}
 
     private final DumpOutput out;
     private final String path;
@@ -56,15 +72,17 @@ final class RemoteDump {
     private void manifest(ReadOnlyFile file) throws IOException, StoreException {
         out.file(path, "remote-manifest", file.sizeBytes());
         Manifest manifest = ManifestCodec.decode(FileNames.of(path), read(file, 0, file.sizeBytes()));
-        out.content(Document.of("manifest")
-                .with("topic", manifest.topic().name())
-                .with("partition", manifest.id().partition())
-                .with("generation", manifest.generation())
-                .with("backup", manifest.extent().isBackup())
-                .with("startOffset", manifest.extent().startOffset())
-                .with("endOffset", manifest.extent().endOffset())
-                .with("sizeBytes", manifest.extent().sizeBytes())
-                .with("settings", manifest.topic().settings()));
+        out.content(
+                "manifest",
+                new ManifestHead(
+                        manifest.topic().name(),
+                        manifest.id().partition(),
+                        manifest.generation(),
+                        manifest.extent().isBackup(),
+                        manifest.extent().startOffset(),
+                        manifest.extent().endOffset(),
+                        manifest.extent().sizeBytes(),
+                        manifest.topic().settings()));
         manifest.entries().forEach(this::entry);
     }
 
@@ -75,12 +93,14 @@ final class RemoteDump {
     }
 
     private void entry(RemoteObject entry) {
-        out.content(Document.of(entry.isPage() ? "page" : "object")
-                .with("baseOffset", entry.baseOffset())
-                .with("nextOffset", entry.nextOffset())
-                .with("sizeBytes", entry.sizeBytes())
-                .with("maxTimestampMs", entry.maxTimestampMs())
-                .with("name", FileNames.of(entry.key())));
+        out.content(
+                entry.isPage() ? "page" : "object",
+                new ManifestEntry(
+                        entry.baseOffset(),
+                        entry.nextOffset(),
+                        entry.sizeBytes(),
+                        entry.maxTimestampMs(),
+                        FileNames.of(entry.key())));
     }
 
     private void object(ReadOnlyFile file, long baseOffset) throws IOException, StoreException {
@@ -99,19 +119,17 @@ final class RemoteDump {
             }
         }
         for (AbortedTransaction aborted : index.aborted()) {
-            out.content(Document.of("aborted-transaction")
-                    .with("producerId", aborted.producerId())
-                    .with("firstOffset", aborted.firstOffset())
-                    .with("lastOffset", aborted.markerOffset()));
+            out.content(
+                    "aborted-transaction",
+                    new Aborted(aborted.producerId(), aborted.firstOffset(), aborted.markerOffset()));
         }
         byte[] snapshot = read(file, trailer.sizeBytes() + trailer.indexBytes(), trailer.producerBytes());
         for (ProducerStates.Entry producer : ProducerSnapshot.decode(snapshot)
                 .orElseThrow(() -> StoreException.damaged(key, "the checksum of the producers does not match"))) {
-            out.content(Document.of("producer")
-                    .with("producerId", producer.producerId())
-                    .with("producerEpoch", producer.epoch())
-                    .with("lastSequence", producer.lastSequence())
-                    .with("lastOffset", producer.lastOffset()));
+            out.content(
+                    "producer",
+                    new ProducerState(
+                            producer.producerId(), producer.epoch(), producer.lastSequence(), producer.lastOffset()));
         }
     }
 

@@ -27,6 +27,10 @@ import java.util.Optional;
 final class SegmentDump {
     private static final int ATTEMPTS = 3;
 
+    private record OfGroupLog(Document.Typed group) {}
+
+    private record NotOfGroupLog(String group) {}
+
     private final DumpOutput out;
     private final DumpOptions options;
     private final PartitionContext surroundings;
@@ -244,25 +248,24 @@ final class SegmentDump {
         int sequence = hasSequence
                 ? (int) ((header.baseSequence() + record.offset() - header.baseOffset()) & Integer.MAX_VALUE)
                 : -1;
-        Document document = BatchDocuments.record(record, sequence);
+        Optional<Record> meaning = Optional.empty();
         if (isControl) {
-            document.with("control", BatchDocuments.controlType(record));
-            BatchDocuments.transactionNumber(record).ifPresent(number -> document.with("coordinatorEpoch", number));
+            meaning = Optional.of(BatchDocuments.control(record));
         } else if (surroundings.isGroupLog() && record.hasKey()) {
-            document.with("group", group(record));
+            meaning = Optional.of(group(record));
         } else if (surroundings.isQueueLog() && record.hasKey()) {
-            document.with("queue", QueueLogDocuments.of(record));
+            meaning = Optional.of(QueueLogDocuments.of(record));
         }
-        return document;
+        return BatchDocuments.record(record, sequence, meaning);
     }
 
-    private Object group(DecodedRecord record) {
+    private Record group(DecodedRecord record) {
         try {
-            return GroupDocuments.group(GroupRecordCodec.decode(
+            return new OfGroupLog(GroupDocuments.group(GroupRecordCodec.decode(
                     ByteString.copyFrom(record.key()),
-                    Optional.ofNullable(record.value()).map(ByteString::copyFrom)));
+                    Optional.ofNullable(record.value()).map(ByteString::copyFrom))));
         } catch (InvalidProtocolBufferException | IllegalArgumentException notOurs) {
-            return "not a record of the group log: " + notOurs.getMessage();
+            return new NotOfGroupLog("not a record of the group log: " + notOurs.getMessage());
         }
     }
 
@@ -280,7 +283,7 @@ final class SegmentDump {
                         out.problem(path, frame.position(), frame.baseOffset(), fault.code() + ": " + fault.message()));
         if (surroundings.isGroupLog() && !frame.header().isControl()) {
             frame.forEachRecord(record -> {
-                if (record.hasKey() && group(record) instanceof String notOurs) {
+                if (record.hasKey() && group(record) instanceof NotOfGroupLog(String notOurs)) {
                     out.problem(path, frame.position(), record.offset(), notOurs);
                 }
             });

@@ -1,12 +1,13 @@
 package io.lograft.broker.dump;
 
-import io.lograft.broker.dump.format.Document;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.SegmentSummary;
+import io.lograft.broker.report.Absent;
+import io.lograft.broker.report.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,38 @@ final class SideFiles {
     private static final int SNAPSHOT_ENTRY_BYTES = 46;
     private static final int FLUSHED_IDENTITY_LINES_MIN = 2;
     private static final String CRC_KEY = "crc: ";
+
+    private record ProducerState(
+            long producerId,
+            short producerEpoch,
+            int lastSequence,
+            long lastOffset,
+            int offsetDelta,
+            long timestampMs,
+            int coordinatorEpoch,
+            long transactionFirstOffset) {}
+
+    private record Summary(
+            long baseOffset,
+            long nextOffset,
+            int lastEpoch,
+            int sizeBytes,
+            int offsetIndexEntries,
+            int timeIndexEntries,
+            long maxTimestampMs,
+            long maxTimestampOffset,
+            long firstAppendMs,
+            @Json.IfPresent Optional<Long> transactionIndexEntries) {}
+
+    private record Aborted(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}
+
+    private record Epoch(int epoch, long startOffset) {}
+
+    private record Cut(long offset) {}
+
+    private record Checkpoint(String topic, long partition, long offset) {}
+
+    private record Property(String name, Optional<String> value) {}
 
     private SideFiles() {}
 
@@ -106,45 +139,41 @@ final class SideFiles {
         int end = content.length - summary.map(SegmentSummary::encodedBytes).orElse(0);
         for (int at = SNAPSHOT_ENTRIES_POSITION; at < end; at += SNAPSHOT_ENTRY_BYTES) {
             bytes.position(at);
-            long producerId = bytes.getLong();
-            short epoch = bytes.getShort();
-            int lastSequence = bytes.getInt();
-            long lastOffset = bytes.getLong();
-            out.content(Document.of("producer")
-                    .with("producerId", producerId)
-                    .with("producerEpoch", epoch)
-                    .with("lastSequence", lastSequence)
-                    .with("lastOffset", lastOffset)
-                    .with("offsetDelta", bytes.getInt())
-                    .with("timestampMs", bytes.getLong())
-                    .with("coordinatorEpoch", bytes.getInt())
-                    .with("transactionFirstOffset", bytes.getLong()));
+            ProducerState producer = new ProducerState(
+                    bytes.getLong(),
+                    bytes.getShort(),
+                    bytes.getInt(),
+                    bytes.getLong(),
+                    bytes.getInt(),
+                    bytes.getLong(),
+                    bytes.getInt(),
+                    bytes.getLong());
+            out.content("producer", producer);
+            long lastOffset = producer.lastOffset();
             if (lastOffset >= nameOffset) {
                 out.problem(
                         path,
                         at,
                         lastOffset,
-                        "producer " + producerId + " has offset " + lastOffset
+                        "producer " + producer.producerId() + " has offset " + lastOffset
                                 + ", but the snapshot is of the log's end at " + nameOffset);
             }
         }
-        summary.ifPresent(segment -> out.content(summary(segment)));
+        summary.ifPresent(segment -> out.content("segmentSummary", summary(segment)));
     }
 
-    private static Document summary(SegmentSummary segment) {
-        Document document = Document.of("segmentSummary")
-                .with("baseOffset", segment.baseOffset())
-                .with("nextOffset", segment.nextOffset())
-                .with("lastEpoch", segment.lastEpoch())
-                .with("sizeBytes", segment.sizeBytes())
-                .with("offsetIndexEntries", segment.entries().offsets())
-                .with("timeIndexEntries", segment.entries().times())
-                .with("maxTimestampMs", segment.times().maxMs())
-                .with("maxTimestampOffset", segment.times().maxOffset())
-                .with("firstAppendMs", segment.times().firstAppendMs());
-        return segment.aborts().count() == 0
-                ? document
-                : document.with("transactionIndexEntries", segment.aborts().count());
+    private static Summary summary(SegmentSummary segment) {
+        return new Summary(
+                segment.baseOffset(),
+                segment.nextOffset(),
+                segment.lastEpoch(),
+                segment.sizeBytes(),
+                segment.entries().offsets(),
+                segment.entries().times(),
+                segment.times().maxMs(),
+                segment.times().maxOffset(),
+                segment.times().firstAppendMs(),
+                Absent.ifZero(segment.aborts().count()));
     }
 
     private static void aborts(DumpOutput out, String path, byte[] content) {
@@ -152,11 +181,13 @@ final class SideFiles {
         long position = 0;
         long lastMarker = -1;
         for (AbortedTransaction aborted : AbortIndex.entriesOf(content)) {
-            out.content(Document.of("aborted-transaction")
-                    .with("producerId", aborted.producerId())
-                    .with("firstOffset", aborted.firstOffset())
-                    .with("lastOffset", aborted.markerOffset())
-                    .with("lastStableOffset", aborted.stableOffset()));
+            out.content(
+                    "aborted-transaction",
+                    new Aborted(
+                            aborted.producerId(),
+                            aborted.firstOffset(),
+                            aborted.markerOffset(),
+                            aborted.stableOffset()));
             if (aborted.markerOffset() <= lastMarker || aborted.firstOffset() > aborted.markerOffset()) {
                 out.problem(path, position, aborted.markerOffset(), "the entry's offsets do not ascend");
             }
@@ -178,9 +209,7 @@ final class SideFiles {
         }
         history.get()
                 .starts()
-                .forEach(start -> out.content(Document.of("leader-epoch")
-                        .with("epoch", start.epoch())
-                        .with("startOffset", start.startOffset())));
+                .forEach(start -> out.content("leader-epoch", new Epoch(start.epoch(), start.startOffset())));
     }
 
     private static void truncationPoint(DumpOutput out, String path, byte[] content) {
@@ -191,7 +220,7 @@ final class SideFiles {
             out.problem(path, 0, -1, "not a version 0 checkpoint with one offset");
             return;
         }
-        out.content(Document.of("truncation-point").with("offset", offset.getAsLong()));
+        out.content("truncation-point", new Cut(offset.getAsLong()));
     }
 
     private static void offsets(DumpOutput out, String path, byte[] content) {
@@ -213,10 +242,7 @@ final class SideFiles {
                 out.problem(path, -1, -1, "line " + (i + 3) + " is not a topic, a partition and an offset");
                 return;
             }
-            out.content(Document.of("checkpoint-entry")
-                    .with("topic", fields[0])
-                    .with("partition", partition.getAsLong())
-                    .with("offset", offset.getAsLong()));
+            out.content("checkpoint-entry", new Checkpoint(fields[0], partition.getAsLong(), offset.getAsLong()));
         }
     }
 
@@ -250,15 +276,16 @@ final class SideFiles {
 
     private static void property(DumpOutput out, String line, String separator) {
         int at = line.indexOf(separator);
-        out.content(Document.of("property")
-                .with("name", at < 0 ? line : line.substring(0, at))
-                .with("value", at < 0 ? null : line.substring(at + separator.length())));
+        out.content(
+                "property",
+                at < 0
+                        ? new Property(line, Optional.empty())
+                        : new Property(line.substring(0, at), Optional.of(line.substring(at + separator.length()))));
     }
 
     private static void mark(DumpOutput out, String path, byte[] content) {
         out.file(path, "mark", content.length);
-        out.content(Document.of("property")
-                .with("name", FileNames.of(path))
-                .with("value", new String(content, StandardCharsets.UTF_8).strip()));
+        String value = new String(content, StandardCharsets.UTF_8).strip();
+        out.content("property", new Property(FileNames.of(path), Optional.of(value)));
     }
 }

@@ -18,27 +18,36 @@ import java.util.stream.Stream;
 
 /** Users, ACLs and quotas as the commands and the console show and name them. Pure. */
 public final class AccessJson {
+    public record User(String user, List<String> mechanisms, List<String> roles, long ruleCount, boolean blocked) {}
+
+    public record Acl(String principal, String permission, String operation, String resource, String host) {}
+
+    public record QuotaLimit(String user, String clientId, String quota, BigDecimal value) {}
+
     private AccessJson() {}
 
     /** A row for each user who has a password, a role, an ACL, a quota or a block, in order of their names. */
-    public static List<Map<String, Object>> users(List<AccessEntry> entries) {
+    public static List<User> users(List<AccessEntry> entries) {
         Map<String, List<AccessEntry>> byUser = new TreeMap<>();
         for (AccessEntry entry : entries) {
             userOf(entry)
                     .ifPresent(user -> byUser.computeIfAbsent(user, none -> new ArrayList<>())
                             .add(entry));
         }
-        List<Map<String, Object>> rows = new ArrayList<>();
-        byUser.forEach((user, theirs) -> rows.add(Json.object(
-                "user", user,
-                "mechanisms",
-                        only(StoredPassword.class, theirs)
-                                .map(password -> password.scram().mechanism())
-                                .toList(),
-                "roles", only(RoleMember.class, theirs).map(RoleMember::role).toList(),
-                "ruleCount", only(AccessRule.class, theirs).count(),
-                "blocked", only(BlockedUser.class, theirs).findAny().isPresent())));
-        return rows;
+        return byUser.entrySet().stream()
+                .map(named -> user(named.getKey(), named.getValue()))
+                .toList();
+    }
+
+    private static User user(String name, List<AccessEntry> theirs) {
+        return new User(
+                name,
+                only(StoredPassword.class, theirs)
+                        .map(password -> password.scram().mechanism())
+                        .toList(),
+                only(RoleMember.class, theirs).map(RoleMember::role).toList(),
+                only(AccessRule.class, theirs).count(),
+                only(BlockedUser.class, theirs).findAny().isPresent());
     }
 
     private static <E> Stream<E> only(Class<E> kind, List<AccessEntry> entries) {
@@ -65,24 +74,15 @@ public final class AccessJson {
         return Set.of("", Names.ANY, Quota.Owner.EACH).contains(user) ? Optional.empty() : Optional.of(user);
     }
 
-    public static Map<String, Object> rule(AccessRule rule) {
-        return Json.object(
-                "principal", rule.principal(),
-                "permission", rule.isDeny() ? "deny" : "allow",
-                "operation", rule.operation().word(),
-                "resource", rule.resources(),
-                "host", rule.host());
+    public static Acl rule(AccessRule rule) {
+        String permission = rule.isDeny() ? "deny" : "allow";
+        return new Acl(rule.principal(), permission, rule.operation().word(), rule.resources(), rule.host());
     }
 
-    public static Map<String, Object> quota(Quota quota) {
-        return Json.object(
-                "user", quota.owner().user(),
-                "clientId", quota.owner().clientId(),
-                "quota", quota.kind().word(),
-                "value",
-                        new BigDecimal(BigDecimal.valueOf(quota.value())
-                                .stripTrailingZeros()
-                                .toPlainString()));
+    public static QuotaLimit quota(Quota quota) {
+        String plain = BigDecimal.valueOf(quota.value()).stripTrailingZeros().toPlainString();
+        Quota.Owner owner = quota.owner();
+        return new QuotaLimit(owner.user(), owner.clientId(), quota.kind().word(), new BigDecimal(plain));
     }
 
     /** A star stands for each user, or each client id. */

@@ -1,47 +1,55 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.Diagnostics;
-import java.util.Map;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /** Clients and their connections as the commands and the console show them. Pure. */
 public final class ClientJson {
+    public record Clients(
+            List<Client> clients, List<Connection> connections, int omittedConnections, List<Integer> silentBrokers) {}
+
+    public record Client(@Json.Flat Traffic traffic, int connectionCount) {}
+
+    public record Connection(@Json.Flat Traffic traffic, int brokerId, Optional<Long> port, Instant sinceMs) {}
+
+    public record Traffic(
+            @Json.Flat Diagnostics.Who who,
+            String software,
+            String softwareVersion,
+            double requestsRate,
+            double receivedBytesRate,
+            double sentBytesRate,
+            double throttledMsRate) {}
+
     private ClientJson() {}
 
-    public static Map<String, Object> clients(Diagnostics.Clients all) {
-        return Json.object(
-                "clients", all.clients().stream().map(ClientJson::client).toList(),
-                "connections",
-                        all.connections().stream().map(ClientJson::connection).toList(),
-                "omittedConnections", all.omittedConnections(),
-                "silentBrokers", all.silentBrokers());
+    public static Clients clients(Diagnostics.Clients all) {
+        return new Clients(
+                all.clients().stream().map(ClientJson::client).toList(),
+                all.connections().stream().map(ClientJson::connection).toList(),
+                all.omittedConnections(),
+                all.silentBrokers());
     }
 
-    public static Map<String, Object> client(Diagnostics.Client client) {
-        Map<String, Object> json = shared(client.who(), client.software(), client.rates());
-        json.put("connectionCount", client.connectionCount());
-        return json;
+    public static Client client(Diagnostics.Client client) {
+        return new Client(traffic(client.who(), client.software(), client.rates()), client.connectionCount());
     }
 
-    private static Map<String, Object> connection(Diagnostics.Connection connection) {
-        Map<String, Object> json = shared(connection.who(), connection.software(), connection.rates());
-        json.put("brokerId", connection.brokerId());
-        json.put("port", connection.port() == 0 ? null : connection.port());
-        json.put("sinceMs", connection.since().toEpochMilli());
-        return json;
+    private static Connection connection(Diagnostics.Connection connection) {
+        Traffic traffic = traffic(connection.who(), connection.software(), connection.rates());
+        return new Connection(traffic, connection.brokerId(), Absent.ifZero(connection.port()), connection.since());
     }
 
-    private static Map<String, Object> shared(
-            Diagnostics.Who who, Diagnostics.Software software, Diagnostics.Rates rates) {
-        return Json.object(
-                "user", who.user(),
-                "clientId", who.clientId(),
-                "protocol", who.protocol(),
-                "host", who.host(),
-                "software", software.name(),
-                "softwareVersion", software.version(),
-                "requestsRate", rates.requests(),
-                "receivedBytesRate", rates.receivedBytes(),
-                "sentBytesRate", rates.sentBytes(),
-                "throttledMsRate", rates.throttledMs());
+    private static Traffic traffic(Diagnostics.Who who, Diagnostics.Software software, Diagnostics.Rates rates) {
+        return new Traffic(
+                who,
+                software.name(),
+                software.version(),
+                rates.requests(),
+                rates.receivedBytes(),
+                rates.sentBytes(),
+                rates.throttledMs());
     }
 }

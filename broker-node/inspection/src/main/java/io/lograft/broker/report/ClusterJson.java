@@ -1,42 +1,63 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.ClusterDescription;
-import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Brokers, settings and partitions as the commands and the console show them. Pure. */
+/** Brokers and partitions as the commands and the console show them. Pure. */
 public final class ClusterJson {
+    public record Broker(
+            int brokerId,
+            String host,
+            int port,
+            Optional<String> rack,
+            String state,
+            int offlineDirectories,
+            int fullDirectories,
+            boolean voter,
+            boolean controller,
+            int replicaCount,
+            int leaderCount,
+            long brokerEpoch) {}
+
+    /** The offsets and the size are empty while the leader does not answer. */
+    public record Partition(
+            int partition,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Integer> isr,
+            List<Integer> eligible,
+            Optional<Long> logStart,
+            Optional<Long> highWatermark,
+            Optional<Long> lastStableOffset,
+            Optional<Long> logEnd,
+            Optional<Long> sizeBytes,
+            Optional<Long> lastUncleanEpoch,
+            Optional<TopicDescription.Reassignment> reassignment,
+            String state,
+            @Json.Flat Optional<Uploads> uploads) {}
+
+    public record Uploads(long localStart, long remoteEnd, long remoteBytes) {}
+
     private ClusterJson() {}
 
-    public static Map<String, Object> broker(ClusterDescription.Broker broker) {
-        return Json.object(
-                "brokerId",
+    public static Broker broker(ClusterDescription.Broker broker) {
+        return new Broker(
                 broker.id(),
-                "host",
                 broker.host(),
-                "port",
                 broker.port(),
-                "rack",
-                broker.rack().isEmpty() ? null : broker.rack(),
-                "state",
+                Absent.ifEmpty(broker.rack()),
                 state(broker.isFenced(), broker.isDraining()),
-                "offlineDirectories",
                 broker.offlineDirectories(),
-                "fullDirectories",
                 broker.fullDirectories(),
-                "voter",
                 broker.isVoter(),
-                "controller",
                 broker.isController(),
-                "replicaCount",
                 broker.replicaCount(),
-                "leaderCount",
                 broker.leaderCount(),
-                "brokerEpoch",
                 broker.epoch());
     }
 
@@ -45,46 +66,26 @@ public final class ClusterJson {
         return isFenced ? "fenced" : isDraining ? "draining" : "live";
     }
 
-    public static List<Map<String, Object>> settings(List<Operations.Setting> settings) {
-        return settings.stream()
-                .map(setting ->
-                        Json.object("name", setting.name(), "value", setting.value(), "source", setting.source()))
-                .toList();
-    }
-
-    public static Map<String, Object> partition(TopicDescription topic, TopicDescription.Partition partition) {
+    public static Partition partition(TopicDescription topic, TopicDescription.Partition partition) {
         Optional<TopicDescription.Log> log = partition.log();
-        Map<String, Object> document = Json.object(
-                "partition", partition.number(),
-                "leader", partition.leader(),
-                "leaderEpoch", partition.leaderEpoch(),
-                "partitionEpoch", partition.partitionEpoch(),
-                "replicas", partition.replicas(),
-                "isr", partition.isr(),
-                "eligible", partition.eligible(),
-                "logStart", log.map(TopicDescription.Log::logStart).orElse(null),
-                "highWatermark", log.map(TopicDescription.Log::highWatermark).orElse(null),
-                "lastStableOffset",
-                        log.map(TopicDescription.Log::lastStableOffset).orElse(null),
-                "logEnd", log.map(TopicDescription.Log::logEnd).orElse(null),
-                "sizeBytes", log.map(TopicDescription.Log::sizeBytes).orElse(null),
-                "lastUncleanEpoch", partition.lastUncleanEpoch() < 0 ? null : partition.lastUncleanEpoch(),
-                "reassignment",
-                        partition.reassignment().map(ClusterJson::reassignment).orElse(null),
-                "state", state(topic, partition));
-        log.flatMap(TopicDescription.Log::remote).ifPresent(remote -> {
-            document.put("localStart", remote.localStart());
-            document.put("remoteEnd", remote.end());
-            document.put("remoteBytes", remote.sizeBytes());
-        });
-        return document;
-    }
-
-    private static Map<String, Object> reassignment(TopicDescription.Reassignment move) {
-        return Json.object(
-                "formerReplicas", move.formerReplicas(),
-                "targetReplicas", move.targetReplicas(),
-                "throttleBytesPerSecond", move.throttleBytesPerSecond());
+        return new Partition(
+                partition.number(),
+                partition.leader(),
+                partition.leaderEpoch(),
+                partition.partitionEpoch(),
+                partition.replicas(),
+                partition.isr(),
+                partition.eligible(),
+                log.map(TopicDescription.Log::logStart),
+                log.map(TopicDescription.Log::highWatermark),
+                log.map(TopicDescription.Log::lastStableOffset),
+                log.map(TopicDescription.Log::logEnd),
+                log.map(TopicDescription.Log::sizeBytes),
+                Absent.ifNegative(partition.lastUncleanEpoch()),
+                partition.reassignment(),
+                state(topic, partition),
+                log.flatMap(TopicDescription.Log::remote)
+                        .map(remote -> new Uploads(remote.localStart(), remote.end(), remote.sizeBytes())));
     }
 
     /** True if the partition's leader has answered, and a transaction keeps readers from its high watermark. */

@@ -2,7 +2,7 @@ package io.lograft.broker.report;
 
 import io.lograft.model.TopicPartition;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Something that is not as it should be.
@@ -26,7 +26,12 @@ public record Finding(String what, String next, List<TopicPartition> partitions)
         return new Finding("cannot be explained now: " + cause, "lograft cluster health");
     }
 
-    public Map<String, Object> json() {
-        return Json.object("what", what, "next", next.isEmpty() ? null : next);
+    /** A finding as JSON. */
+    public record Advice(String what, Optional<String> next) {}
+
+    public static List<Advice> json(List<Finding> findings) {
+        return findings.stream()
+                .map(finding -> new Advice(finding.what, Absent.ifEmpty(finding.next)))
+                .toList();
     }
 }

@@ -2,45 +2,77 @@ package io.lograft.broker.report;
 
 import io.lograft.client.MirrorAdmin;
 import io.lograft.client.MirrorDescription;
-import io.lograft.client.MirrorPlan;
 import io.lograft.client.NewMirror;
+import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Mirrors as the commands and the console show them. A number that is not known is null. Pure. */
 public final class MirrorJson {
+    public record MirrorSummary(
+            String name,
+            String state,
+            String source,
+            String configFile,
+            List<String> topicPatterns,
+            List<String> excludedTopicPatterns,
+            List<String> groupPatterns,
+            long throttleBytesPerSecond,
+            boolean keep,
+            long topicCount,
+            int partitionCount,
+            long failedPartitionCount,
+            OptionalLong lagRecords,
+            Optional<Duration> lagMs,
+            int groupCount,
+            Optional<Duration> offsetsAgeMs,
+            List<String> notes) {}
+
+    public record Mirror(@Json.Flat MirrorSummary summary, List<MirrorCopy> partitions) {}
+
+    public record MirrorCopy(
+            @Json.Flat TopicPartition partition,
+            String state,
+            OptionalLong endOffset,
+            OptionalLong sourceEndOffset,
+            OptionalLong lagRecords,
+            Optional<Duration> lagMs,
+            String note) {}
+
+    public record MirrorEnding(List<MirrorCopy> partitions, List<String> notes, List<Rewind> groupsAtRisk) {}
+
+    public record Rewind(String name, List<String> topics, String rewindCommand) {}
+
+    public record Compared(
+            @Json.Flat TopicPartition partition,
+            long equalRecords,
+            long unmatchedRecords,
+            Optional<String> difference) {}
 
     private MirrorJson() {}
 
-    /** Without the partitions. */
-    public static Map<String, Object> summary(MirrorDescription mirror) {
+    public static MirrorSummary summary(MirrorDescription mirror) {
         NewMirror options = mirror.options();
-        return Json.object(
-                "name", mirror.name(),
-                "state", mirror.state(),
-                "source", options.source(),
-                "configFile", options.configFile(),
-                "topicPatterns", options.topics(),
-                "excludedTopicPatterns", options.excludedTopics(),
-                "groupPatterns", options.groups(),
-                "throttleBytesPerSecond", options.throttleBytesPerSecond(),
-                "keep", options.features().contains(NewMirror.Feature.KEEP),
-                "topicCount", topicCount(mirror),
-                "partitionCount", mirror.partitions().size(),
-                "failedPartitionCount", failedCount(mirror),
-                "lagRecords", orNull(mirror.lagRecords()),
-                "lagMs", mirror.lag().map(Duration::toMillis).orElse(null),
-                "groupCount", mirror.groupCount(),
-                "offsetsAgeMs", mirror.offsetsAge().map(Duration::toMillis).orElse(null),
-                "notes", mirror.notes());
-    }
-
-    public static Map<String, Object> of(MirrorDescription mirror) {
-        Map<String, Object> json = summary(mirror);
-        json.put("partitions", partitions(mirror.partitions()));
-        return json;
+        return new MirrorSummary(
+                mirror.name(),
+                mirror.state(),
+                options.source(),
+                options.configFile(),
+                options.topics(),
+                options.excludedTopics(),
+                options.groups(),
+                options.throttleBytesPerSecond(),
+                options.features().contains(NewMirror.Feature.KEEP),
+                topicCount(mirror),
+                mirror.partitions().size(),
+                failedCount(mirror),
+                mirror.lagRecords(),
+                mirror.lag(),
+                mirror.groupCount(),
+                mirror.offsetsAge(),
+                mirror.notes());
     }
 
     public static long topicCount(MirrorDescription mirror) {
@@ -56,64 +88,33 @@ public final class MirrorJson {
                 .count();
     }
 
-    public static Map<String, Object> of(MirrorAdmin.Ending ending) {
-        return Json.object(
-                "partitions",
-                partitions(ending.partitions()),
-                "notes",
+    public static Mirror of(MirrorDescription mirror) {
+        return new Mirror(
+                summary(mirror),
+                mirror.partitions().stream().map(MirrorJson::of).toList());
+    }
+
+    public static MirrorEnding of(MirrorAdmin.Ending ending) {
+        return new MirrorEnding(
+                ending.partitions().stream().map(MirrorJson::of).toList(),
                 ending.notes(),
-                "groupsAtRisk",
                 ending.groupsAtRisk().stream()
-                        .map(group -> Json.object(
-                                "name", group.group(), "topics", group.topics(), "rewindCommand", group.command()))
+                        .map(group -> new Rewind(group.group(), group.topics(), group.command()))
                         .toList());
     }
 
-    private static List<Map<String, Object>> partitions(List<MirrorDescription.Partition> partitions) {
-        return partitions.stream().map(MirrorJson::of).toList();
+    public static MirrorCopy of(MirrorDescription.Partition copy) {
+        return new MirrorCopy(
+                copy.partition(),
+                copy.state(),
+                copy.endOffset(),
+                copy.sourceEndOffset(),
+                copy.lagRecords(),
+                copy.lag(),
+                copy.note());
     }
 
-    public static Map<String, Object> of(MirrorDescription.Partition copy) {
-        return Json.object(
-                "topic", copy.partition().topic(),
-                "partition", copy.partition().partition(),
-                "state", copy.state(),
-                "endOffset", orNull(copy.endOffset()),
-                "sourceEndOffset", orNull(copy.sourceEndOffset()),
-                "lagRecords", orNull(copy.lagRecords()),
-                "lagMs", copy.lag().map(Duration::toMillis).orElse(null),
-                "note", copy.note());
-    }
-
-    public static Map<String, Object> of(MirrorPlan plan) {
-        return Json.object(
-                "topics",
-                plan.topics().stream()
-                        .map(topic -> Json.object(
-                                "name", topic.name(),
-                                "partitionCount", topic.partitionCount(),
-                                "action", topic.action(),
-                                "keptOffsets", topic.keptOffsets(),
-                                "note", topic.note()))
-                        .toList(),
-                "groups",
-                plan.groups(),
-                "aclCount",
-                plan.aclCount(),
-                "notes",
-                plan.notes());
-    }
-
-    public static Map<String, Object> of(MirrorAdmin.Comparison comparison) {
-        return Json.object(
-                "topic", comparison.partition().topic(),
-                "partition", comparison.partition().partition(),
-                "equalRecords", comparison.equalRecords(),
-                "unmatchedRecords", comparison.unmatchedRecords(),
-                "difference", comparison.difference().orElse(null));
-    }
-
-    private static Long orNull(OptionalLong value) {
-        return value.isPresent() ? value.getAsLong() : null;
+    public static Compared of(MirrorAdmin.Comparison found) {
+        return new Compared(found.partition(), found.equalRecords(), found.unmatchedRecords(), found.difference());
     }
 }

@@ -4,7 +4,6 @@ import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicPartition;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -92,28 +91,23 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
                 .findFirst();
     }
 
-    public Map<String, Object> json() {
-        return Json.object(
-                "topic", partition.topic(),
-                "partition", partition.partition(),
-                "state", "in-progress",
-                "replicas", state.replicas(),
-                "isr", state.isr(),
-                "formerReplicas", reassignment().formerReplicas(),
-                "targetReplicas", reassignment().targetReplicas(),
-                "throttleBytesPerSecond", reassignment().throttleBytesPerSecond(),
-                "joining", joining.stream().map(Move::json).toList());
-    }
+    /** A move as JSON. */
+    public record MoveState(
+            @Json.Flat TopicPartition partition,
+            String state,
+            List<Integer> replicas,
+            List<Integer> isr,
+            @Json.Flat TopicDescription.Reassignment reassignment,
+            List<JoiningState> joining) {}
 
-    private static Map<String, Object> json(Joining joining) {
-        return Json.object(
-                "brokerId",
-                joining.brokerId(),
-                "inSync",
-                joining.isInSync(),
-                "percent",
-                joining.percent() < 0 ? null : joining.percent(),
-                "bytesLeft",
-                joining.bytesLeft() < 0 ? null : joining.bytesLeft());
+    /** A joining replica as JSON. */
+    public record JoiningState(int brokerId, boolean inSync, Optional<Long> percent, Optional<Long> bytesLeft) {}
+
+    public MoveState json() {
+        List<JoiningState> replicas = joining.stream()
+                .map(one -> new JoiningState(
+                        one.brokerId, one.isInSync, Absent.ifNegative(one.percent), Absent.ifNegative(one.bytesLeft)))
+                .toList();
+        return new MoveState(partition, "in-progress", state.replicas(), state.isr(), reassignment(), replicas);
     }
 }

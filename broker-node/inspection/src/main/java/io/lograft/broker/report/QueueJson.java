@@ -4,141 +4,191 @@ import io.lograft.client.LograftException;
 import io.lograft.client.group.GroupListing;
 import io.lograft.client.queue.QueueDescription;
 import io.lograft.client.queue.Queues;
+import io.lograft.model.TopicPartition;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** Queues as JSON. A number that is not known is null. */
 public final class QueueJson {
+    public record QueueCounts(
+            Optional<Long> lag,
+            Optional<Long> ready,
+            Optional<Long> leased,
+            Optional<Long> waiting,
+            Optional<Long> delayed,
+            Optional<Long> behind,
+            Optional<Long> dying,
+            Optional<Long> dead,
+            Optional<Long> expired,
+            Optional<Long> unreadableDelays,
+            Optional<Long> oldestAgeMs) {}
+
+    public record ListedQueue(
+            String queue,
+            int workerCount,
+            List<String> topics,
+            Optional<Boolean> ordered,
+            @Json.Flat QueueCounts counts,
+            Optional<String> failure) {}
+
+    public record QueueSummary(
+            String queue,
+            String state,
+            int coordinator,
+            List<String> topics,
+            boolean ordered,
+            Optional<String> deadLetterTopic,
+            Map<String, String> settings,
+            @Json.Flat QueueCounts counts,
+            List<QueueWorker> workers) {}
+
+    public record DescribedQueue(@Json.Flat QueueSummary summary, List<QueuePartition> partitions) {}
+
+    /** A queue's part in one of its topics. */
+    public record QueueInTopic(
+            String queue, long workerCount, @Json.Flat QueueCounts counts) {}
+
+    public record QueueWorker(String memberId, String clientId, String host, List<String> topics, long joinedMs) {}
+
+    public record QueuePartition(
+            @Json.Flat TopicPartition partition,
+            Optional<Long> startOffset,
+            Optional<Long> endOffset,
+            @Json.Flat QueueCounts counts,
+            Optional<String> obstacle) {}
+
+    /** "key" is null for a key that is not UTF-8 text. "keyBase64" is null only for a record without a key. */
+    public record HeldRecord(
+            @Json.Flat TopicPartition partition,
+            long offset,
+            Optional<String> key,
+            Optional<String> keyBase64,
+            String state,
+            int failedAttempts,
+            long behind,
+            Optional<String> memberId,
+            Optional<Long> sinceMs,
+            Optional<Long> untilMs,
+            Optional<String> reason) {}
+
     private QueueJson() {}
 
     /** A row of the list. It asks for the description, and has the cause as "failure" if that is refused. Blocks. */
-    public static Map<String, Object> listed(Queues queues, GroupListing queue) {
-        Map<String, Object> row = Json.object("queue", queue.groupId(), "workerCount", queue.memberCount());
+    public static ListedQueue listed(Queues queues, GroupListing queue) {
         try {
             QueueDescription described = queues.describe(queue.groupId());
-            row.putAll(Json.object("topics", described.topics(), "ordered", QueueWords.isOrdered(described)));
-            row.putAll(counts(described.partitions()));
-            row.put("failure", null);
+            return new ListedQueue(
+                    queue.groupId(),
+                    queue.memberCount(),
+                    described.topics(),
+                    Optional.of(QueueWords.isOrdered(described)),
+                    counts(described.partitions()),
+                    Optional.empty());
         } catch (LograftException failed) {
-            row.putAll(Json.object("topics", List.of(), "ordered", null));
-            row.putAll(counts(List.of(), false));
-            row.put("failure", failed.getMessage());
+            return new ListedQueue(
+                    queue.groupId(),
+                    queue.memberCount(),
+                    List.of(),
+                    Optional.empty(),
+                    sums(Optional.empty()),
+                    Optional.of(failed.getMessage()));
         }
-        return row;
     }
 
-    public static Map<String, Object> queue(QueueDescription queue) {
-        Map<String, Object> json = Json.object(
-                "queue", queue.name(),
-                "state", queue.state(),
-                "coordinator", queue.coordinator(),
-                "topics", queue.topics(),
-                "ordered", QueueWords.isOrdered(queue),
-                "deadLetterTopic", QueueWords.deadLetterTopic(queue).orElse(null),
-                "settings", queue.settings());
-        json.putAll(counts(queue.partitions()));
-        json.put("workers", queue.workers().stream().map(QueueJson::worker).toList());
-        json.put(
-                "partitions",
+    public static DescribedQueue queue(QueueDescription queue) {
+        return new DescribedQueue(
+                summary(queue),
                 queue.partitions().stream().map(QueueJson::partition).toList());
-        return json;
     }
 
-    /** The queue's part in one of its topics. */
-    public static Map<String, Object> inTopic(QueueDescription queue, String topic) {
-        Map<String, Object> json = Json.object(
-                "queue",
+    public static QueueSummary summary(QueueDescription queue) {
+        return new QueueSummary(
                 queue.name(),
-                "workerCount",
+                queue.state(),
+                queue.coordinator(),
+                queue.topics(),
+                QueueWords.isOrdered(queue),
+                QueueWords.deadLetterTopic(queue),
+                queue.settings(),
+                counts(queue.partitions()),
+                queue.workers().stream().map(QueueJson::worker).toList());
+    }
+
+    public static QueueInTopic inTopic(QueueDescription queue, String topic) {
+        return new QueueInTopic(
+                queue.name(),
                 queue.workers().stream()
                         .filter(worker -> worker.topics().contains(topic))
-                        .count());
-        json.putAll(counts(queue.partitions().stream()
-                .filter(part -> part.partition().topic().equals(topic))
-                .toList()));
-        return json;
+                        .count(),
+                counts(queue.partitions().stream()
+                        .filter(part -> part.partition().topic().equals(topic))
+                        .toList()));
     }
 
-    private static Map<String, Object> worker(QueueDescription.Worker worker) {
-        return Json.object(
-                "memberId", worker.id(),
-                "clientId", worker.clientId(),
-                "host", worker.host(),
-                "topics", worker.topics(),
-                "joinedMs", worker.joinedAtMs());
+    private static QueueWorker worker(QueueDescription.Worker worker) {
+        return new QueueWorker(worker.id(), worker.clientId(), worker.host(), worker.topics(), worker.joinedAtMs());
     }
 
-    public static Map<String, Object> partition(QueueDescription.Progress partition) {
-        Map<String, Object> json = Json.object(
-                "topic",
-                partition.partition().topic(),
-                "partition",
-                partition.partition().partition(),
-                "startOffset",
-                partition.startOffset() < 0 ? null : partition.startOffset(),
-                "endOffset",
-                partition.startOffset() < 0 ? null : partition.endOffset());
-        json.putAll(counts(List.of(partition)));
-        json.put("obstacle", partition.obstacle().isEmpty() ? null : partition.obstacle());
-        return json;
+    public static QueuePartition partition(QueueDescription.Progress partition) {
+        Optional<Long> start = Absent.ifNegative(partition.startOffset());
+        return new QueuePartition(
+                partition.partition(),
+                start,
+                start.map(known -> partition.endOffset()),
+                counts(List.of(partition)),
+                Absent.ifEmpty(partition.obstacle()));
     }
 
     /** A sum that lacks a partition which does not answer would look better than the queue is. */
-    private static Map<String, Object> counts(List<QueueDescription.Progress> partitions) {
-        return counts(partitions, partitions.stream().noneMatch(QueueJson::isSilent));
+    private static QueueCounts counts(List<QueueDescription.Progress> partitions) {
+        return sums(Optional.of(partitions).filter(all -> all.stream().noneMatch(QueueJson::isSilent)));
     }
 
     private static boolean isSilent(QueueDescription.Progress partition) {
         return partition.startOffset() < 0 && !partition.obstacle().isEmpty();
     }
 
-    private static Map<String, Object> counts(List<QueueDescription.Progress> all, boolean areKnown) {
-        long oldestAgeMs = all.stream()
-                .mapToLong(QueueDescription.Progress::oldestAgeMs)
-                .max()
-                .orElse(0);
-        Map<String, Object> counts = Json.object(
-                "lag", sum(all, QueueDescription.Progress::lag),
-                "ready", sum(all, QueueDescription.Progress::ready),
-                "leased", sum(all, QueueDescription.Progress::leased),
-                "waiting", sum(all, QueueDescription.Progress::waiting),
-                "delayed", sum(all, QueueDescription.Progress::delayed),
-                "behind", sum(all, QueueDescription.Progress::behind),
-                "dying", sum(all, QueueDescription.Progress::dying),
-                "dead", sum(all, QueueDescription.Progress::dead),
-                "expired", sum(all, QueueDescription.Progress::expired),
-                "unreadableDelays", sum(all, QueueDescription.Progress::unreadableDelays),
-                "oldestAgeMs", oldestAgeMs);
-        if (!areKnown) {
-            counts.replaceAll((name, count) -> null);
-        }
-        return counts;
+    private static QueueCounts sums(Optional<List<QueueDescription.Progress>> known) {
+        return new QueueCounts(
+                known.map(all -> sum(all, QueueDescription.Progress::lag)),
+                known.map(all -> sum(all, QueueDescription.Progress::ready)),
+                known.map(all -> sum(all, QueueDescription.Progress::leased)),
+                known.map(all -> sum(all, QueueDescription.Progress::waiting)),
+                known.map(all -> sum(all, QueueDescription.Progress::delayed)),
+                known.map(all -> sum(all, QueueDescription.Progress::behind)),
+                known.map(all -> sum(all, QueueDescription.Progress::dying)),
+                known.map(all -> sum(all, QueueDescription.Progress::dead)),
+                known.map(all -> sum(all, QueueDescription.Progress::expired)),
+                known.map(all -> sum(all, QueueDescription.Progress::unreadableDelays)),
+                known.map(all -> all.stream()
+                        .mapToLong(QueueDescription.Progress::oldestAgeMs)
+                        .max()
+                        .orElse(0)));
     }
 
     static long sum(List<QueueDescription.Progress> all, ToLongFunction<QueueDescription.Progress> count) {
         return all.stream().mapToLong(count).sum();
     }
 
-    /** "key" is null for a key that is not UTF-8 text. "keyBase64" is null only for a record without a key. */
-    public static Map<String, Object> holdup(QueueHoldup holdup) {
+    public static HeldRecord holdup(QueueHoldup holdup) {
         QueueDescription.Held held = holdup.held();
-        return Json.object(
-                "topic", holdup.partition().topic(),
-                "partition", holdup.partition().partition(),
-                "offset", held.offset(),
-                "key", held.key().flatMap(QueueWords::text).orElse(null),
-                "keyBase64", held.key().map(QueueJson::base64).orElse(null),
-                "state", held.cause().toLowerCase(Locale.ROOT),
-                "failedAttempts", held.attempts(),
-                "behind", held.behind(),
-                "memberId", held.member().isEmpty() ? null : held.member(),
-                "sinceMs", held.sinceMs() == 0 ? null : held.sinceMs(),
-                "untilMs", held.untilMs() == 0 ? null : held.untilMs(),
-                "reason", held.reason().isEmpty() ? null : held.reason());
+        return new HeldRecord(
+                holdup.partition(),
+                held.offset(),
+                held.key().flatMap(QueueWords::text),
+                held.key().map(QueueJson::base64),
+                held.cause().toLowerCase(Locale.ROOT),
+                held.attempts(),
+                held.behind(),
+                Absent.ifEmpty(held.member()),
+                Absent.ifZero(held.sinceMs()),
+                Absent.ifZero(held.untilMs()),
+                Absent.ifEmpty(held.reason()));
     }
 
     static String base64(ByteBuffer key) {

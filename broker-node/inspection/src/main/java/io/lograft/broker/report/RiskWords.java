@@ -3,12 +3,14 @@ package io.lograft.broker.report;
 import io.lograft.broker.text.TerminalText;
 import io.lograft.client.RestoreAdmin;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells which groups a restore may make skip records, and how to rewind them. Pure. */
 public final class RiskWords {
+    /** A group at risk as JSON. */
+    public record Risk(String name, boolean isQueue, String reason, String rewindCommand) {}
+
     private RiskWords() {}
 
     /** Two lines for each group. */
@@ -22,13 +24,9 @@ public final class RiskWords {
                 .toList();
     }
 
-    public static List<Map<String, Object>> json(List<RestoreAdmin.GroupAtRisk> groups) {
+    public static List<Risk> json(List<RestoreAdmin.GroupAtRisk> groups) {
         return groups.stream()
-                .map(group -> Json.object(
-                        "name", group.name(),
-                        "isQueue", group.isQueue(),
-                        "reason", group.reason(),
-                        "rewindCommand", rewindCommand(group)))
+                .map(group -> new Risk(group.name(), group.isQueue(), group.reason(), rewindCommand(group)))
                 .toList();
     }
 

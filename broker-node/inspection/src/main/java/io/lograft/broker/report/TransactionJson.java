@@ -1,15 +1,33 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.TransactionDescription;
+import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Transactions as the commands and the console show them. Pure. */
 public final class TransactionJson {
+    /** A producer id is a string, because these ids are above 2^53 and JavaScript would round them. */
+    public record Transaction(
+            String transactionalId,
+            String state,
+            String producerId,
+            int producerEpoch,
+            int coordinator,
+            Duration timeoutMs,
+            Optional<Instant> startedMs,
+            Optional<Duration> ageMs,
+            Instant updatedMs,
+            List<TopicPartition> partitions,
+            List<String> groups) {}
+
+    /** A transaction as the leader of one of its partitions knows it. */
+    public record OpenTransaction(
+            Optional<String> transactionalId, String producerId, long firstOffset, Duration ageMs) {}
+
     private TransactionJson() {}
 
     /** The oldest open transaction comes first, because it holds readers back the longest. Idle ids come last. */
@@ -28,34 +46,28 @@ public final class TransactionJson {
                 .map(started -> started.isAfter(now) ? Duration.ZERO : Duration.between(started, now));
     }
 
-    public static Map<String, Object> of(TransactionDescription transaction, Instant now) {
-        return Json.object(
-                "transactionalId", transaction.transactionalId(),
-                "state", transaction.state(),
-                "producerId", producerId(transaction.producerId()),
-                "producerEpoch", transaction.producerEpoch(),
-                "coordinator", transaction.coordinator(),
-                "timeoutMs", transaction.timeout().toMillis(),
-                "startedMs", transaction.started().map(Instant::toEpochMilli).orElse(null),
-                "ageMs", age(transaction, now).map(Duration::toMillis).orElse(null),
-                "updatedMs", transaction.updated().toEpochMilli(),
-                "partitions",
-                        transaction.partitions().stream()
-                                .map(one -> Json.object("topic", one.topic(), "partition", one.partition()))
-                                .toList(),
-                "groups", transaction.groups());
+    public static Transaction of(TransactionDescription transaction, Instant now) {
+        return of(transaction, now, Integer.MAX_VALUE);
     }
 
-    public static Map<String, Object> of(TransactionDescription.InPartition open) {
-        return Json.object(
-                "transactionalId", open.transactionalId().orElse(null),
-                "producerId", producerId(open.producerId()),
-                "firstOffset", open.firstOffset(),
-                "ageMs", open.age().toMillis());
+    /** With only the first of its partitions. */
+    public static Transaction of(TransactionDescription transaction, Instant now, int partitionsMax) {
+        return new Transaction(
+                transaction.transactionalId(),
+                transaction.state(),
+                Long.toString(transaction.producerId()),
+                transaction.producerEpoch(),
+                transaction.coordinator(),
+                transaction.timeout(),
+                transaction.started(),
+                age(transaction, now),
+                transaction.updated(),
+                transaction.partitions().stream().limit(partitionsMax).toList(),
+                transaction.groups());
     }
 
-    /** A string, because these ids are above 2^53 and JavaScript would round them. */
-    private static String producerId(long id) {
-        return Long.toString(id);
+    public static OpenTransaction of(TransactionDescription.InPartition open) {
+        return new OpenTransaction(
+                open.transactionalId(), Long.toString(open.producerId()), open.firstOffset(), open.age());
     }
 }

@@ -19,7 +19,7 @@ class ConsoleAuditTest {
 
     @Test
     void aChangeIsOneLineWithItsUserAndWithoutSecrets() {
-        ConsoleAudit.recording(visit, () -> "answer");
+        ConsoleAudit.recording(visit, ConsoleApi.Done::new);
 
         assertThat(access.audited)
                 .singleElement()

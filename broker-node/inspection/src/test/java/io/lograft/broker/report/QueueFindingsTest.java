@@ -113,7 +113,7 @@ class QueueFindingsTest {
     void aPartitionThatDoesNotAnswerLeavesTheSumsUnknown() {
         Progress silent = new Progress(ORDERS, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "it has no leader", List.of());
         QueueDescription queue = queue(ONE_WORKER, progress(3, 0), silent);
-        assertThat(QueueJson.queue(queue)).containsEntry("lag", null);
+        assertThat(QueueJson.summary(queue).counts().lag()).isEmpty();
         assertThat(findings(queue)).containsExactly("is held up in orders-0: it has no leader -> ");
     }
 }

@@ -1,14 +1,12 @@
 package io.lograft.broker.dump.format;
 
+import io.lograft.broker.report.Json;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.Compression;
 import io.lograft.record.DecodedRecord;
 import io.lograft.record.RecordHeader;
 import io.lograft.record.TransactionMarker;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Batches, messages of the older formats, and records as documents. Pure. */
@@ -17,52 +15,106 @@ public final class BatchDocuments {
     private static final int CONTROL_TYPE_POSITION = 2;
     private static final int CONTROL_KEY_BYTES = 4;
 
+    private record Batch(
+            long position,
+            int sizeBytes,
+            long baseOffset,
+            long lastOffset,
+            int recordCount,
+            int leaderEpoch,
+            int magic,
+            String codec,
+            String timestampType,
+            Optional<Long> baseTimestampMs,
+            long maxTimestampMs,
+            Optional<Long> deleteHorizonMs,
+            long producerId,
+            int producerEpoch,
+            int baseSequence,
+            int lastSequence,
+            boolean isTransactional,
+            boolean isControl,
+            String crc,
+            boolean isValid) {}
+
+    private record LegacyBatch(
+            long position,
+            int sizeBytes,
+            long baseOffset,
+            long lastOffset,
+            int recordCount,
+            int magic,
+            String codec,
+            String timestampType,
+            long maxTimestampMs,
+            String crc,
+            boolean isValid) {}
+
+    private record Entry(
+            long offset,
+            long timestampMs,
+            int sequence,
+            String key,
+            String keyEncoding,
+            String value,
+            String valueEncoding,
+            List<Header> headers,
+            @Json.Flat Optional<Record> meaning) {}
+
+    private record Header(String name, String value, String valueEncoding) {}
+
+    /** The epoch is the number in the value of a transaction's marker, where Kafka has its coordinator's epoch. */
+    private record Control(
+            Optional<String> control, @Json.IfPresent Optional<Integer> coordinatorEpoch) {}
+
     private BatchDocuments() {}
 
     /** A batch of format 2. */
     public static Document batch(BatchHeader header, long position, boolean isValid) {
         boolean hasHorizon = (header.attributes() & BatchHeader.DELETE_HORIZON_ATTRIBUTE) != 0;
-        return Document.of(BATCH)
-                .with("position", position)
-                .with("sizeBytes", header.sizeBytes())
-                .with("baseOffset", header.baseOffset())
-                .with("lastOffset", header.lastOffset())
-                .with("recordCount", header.recordCount())
-                .with("leaderEpoch", header.leaderEpoch())
-                .with("magic", BatchHeader.MAGIC)
-                .with("codec", codec(header.codecBits()))
-                .with("timestampType", timestampType(header.isLogAppendTime()))
-                .with("baseTimestampMs", hasHorizon ? null : header.baseTimestampMs())
-                .with("maxTimestampMs", header.maxTimestampMs())
-                .with("deleteHorizonMs", hasHorizon ? header.baseTimestampMs() : null)
-                .with("producerId", header.producerId())
-                .with("producerEpoch", header.producerEpoch())
-                .with("baseSequence", header.baseSequence())
-                .with("lastSequence", header.lastSequence())
-                .with("isTransactional", header.isTransactional())
-                .with("isControl", header.isControl())
-                .with("crc", Integer.toHexString(header.crc()))
-                .with("isValid", isValid);
+        Optional<Long> first = Optional.of(header.baseTimestampMs());
+        return new Document(
+                BATCH,
+                new Batch(
+                        position,
+                        header.sizeBytes(),
+                        header.baseOffset(),
+                        header.lastOffset(),
+                        header.recordCount(),
+                        header.leaderEpoch(),
+                        BatchHeader.MAGIC,
+                        codec(header.codecBits()),
+                        timestampType(header.isLogAppendTime()),
+                        hasHorizon ? Optional.empty() : first,
+                        header.maxTimestampMs(),
+                        hasHorizon ? first : Optional.empty(),
+                        header.producerId(),
+                        header.producerEpoch(),
+                        header.baseSequence(),
+                        header.lastSequence(),
+                        header.isTransactional(),
+                        header.isControl(),
+                        Integer.toHexString(header.crc()),
+                        isValid));
     }
 
     /** A message of format 0 or 1, or the wrapper of a compressed set of them. */
     public static Document legacy(LegacyFacts message, long position, int recordCount, boolean isValid) {
-        return Document.of(BATCH)
-                .with("position", position)
-                .with("sizeBytes", message.sizeBytes())
-                .with("baseOffset", message.baseOffset())
-                .with("lastOffset", message.lastOffset())
-                .with("recordCount", recordCount)
-                .with("magic", message.magic())
-                .with("codec", codec(message.attributes() & BatchHeader.CODEC_ATTRIBUTES))
-                .with(
-                        "timestampType",
-                        message.magic() == 0
-                                ? "none"
-                                : timestampType((message.attributes() & BatchHeader.LOG_APPEND_TIME_ATTRIBUTE) != 0))
-                .with("maxTimestampMs", message.maxTimestampMs())
-                .with("crc", Integer.toHexString(message.crc()))
-                .with("isValid", isValid);
+        boolean isLogAppendTime = (message.attributes() & BatchHeader.LOG_APPEND_TIME_ATTRIBUTE) != 0;
+        return new Document(
+                BATCH,
+                new LegacyBatch(
+                        position,
+                        message.sizeBytes(),
+                        message.baseOffset(),
+                        message.lastOffset(),
+                        recordCount,
+                        message.magic(),
+                        codec(message.attributes() & BatchHeader.CODEC_ATTRIBUTES),
+                        message.magic() == 0 ? "none" : timestampType(isLogAppendTime),
+                        message.maxTimestampMs(),
+                        Integer.toHexString(message.crc()),
+                        isValid));
     }
 
     /** The printed fields of a message of an older format. */
@@ -79,27 +131,34 @@ public final class BatchDocuments {
      * A record.
      *
      * @param sequence of its producer, -1 for none
+     * @param meaning further fields, for a control record and for a record of an internal topic
      */
-    public static Document record(DecodedRecord record, int sequence) {
+    public static Document record(DecodedRecord record, int sequence, Optional<Record> meaning) {
         Binary key = Binary.of(record.key());
         Binary value = Binary.of(record.value());
-        List<Map<String, Object>> headers = new ArrayList<>();
-        for (RecordHeader header : record.headers()) {
-            headers.add(header(header));
-        }
-        return Document.of("record")
-                .with("offset", record.offset())
-                .with("timestampMs", record.timestampMs())
-                .with("sequence", sequence)
-                .with("key", key.text())
-                .with("keyEncoding", key.encoding())
-                .with("value", value.text())
-                .with("valueEncoding", value.encoding())
-                .with("headers", headers);
+        return new Document(
+                "record",
+                new Entry(
+                        record.offset(),
+                        record.timestampMs(),
+                        sequence,
+                        key.text(),
+                        key.encoding(),
+                        value.text(),
+                        value.encoding(),
+                        record.headers().stream().map(BatchDocuments::header).toList(),
+                        meaning));
+    }
+
+    /** The meaning of a control record. */
+    public static Record control(DecodedRecord record) {
+        return new Control(
+                Optional.ofNullable(controlType(record)),
+                TransactionMarker.outcomeOf(record).map(outcome -> TransactionMarker.numberOf(record)));
     }
 
     /** The type in the key of a control record; null where it has none. */
-    public static String controlType(DecodedRecord record) {
+    private static String controlType(DecodedRecord record) {
         byte[] key = record.key();
         if (key == null || key.length < CONTROL_KEY_BYTES) {
             return null;
@@ -112,18 +171,9 @@ public final class BatchDocuments {
         };
     }
 
-    /** The number in the value of a transaction's marker, where Kafka has its coordinator's epoch. */
-    public static Optional<Integer> transactionNumber(DecodedRecord record) {
-        return TransactionMarker.outcomeOf(record).map(outcome -> TransactionMarker.numberOf(record));
-    }
-
-    private static Map<String, Object> header(RecordHeader header) {
+    private static Header header(RecordHeader header) {
         Binary value = Binary.of(header.value());
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", header.key());
-        fields.put("value", value.text());
-        fields.put("valueEncoding", value.encoding());
-        return fields;
+        return new Header(header.key(), value.text(), value.encoding());
     }
 
     private static String codec(int bits) {

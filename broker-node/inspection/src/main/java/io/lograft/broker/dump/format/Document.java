@@ -1,79 +1,37 @@
 package io.lograft.broker.dump.format;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.lograft.broker.report.Json;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/**
- * One thing that a dump shows: its kind, and values by name in a fixed order. A value is a string, number, boolean,
- * null, or a list or map of these.
- */
-public final class Document {
+/** One thing that a dump shows: its kind, and a record of its fields. */
+public record Document(String kind, @Json.Flat Record fields) {
     /** Strings longer than this are cut in the form for people. */
     private static final int TEXT_CHARACTERS_MAX = 120;
 
-    private final String kind;
-    private final Map<String, Object> values = new LinkedHashMap<>();
-
-    private Document(String kind) {
-        this.kind = kind;
-        values.put("kind", kind);
-    }
-
-    public static Document of(String kind) {
-        return new Document(kind);
-    }
-
-    /** A value that is a map in this order, to which more may be added. */
-    public static Map<String, Object> fields(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
-        }
-        return fields;
-    }
-
-    public Document with(String name, Object value) {
-        values.put(name, value);
-        return this;
-    }
-
-    public String kind() {
-        return kind;
-    }
-
-    /** All names and values, the kind first. */
-    public Map<String, Object> values() {
-        return values;
-    }
+    /** A decoded record of an internal topic, whose type decides which fields it has. */
+    public record Typed(String type, @Json.Flat Record fields) {}
 
     /** One line for people: the kind, and {@code name=value} for all that is not null. */
     public String toText() {
-        List<String> words = new ArrayList<>();
-        words.add(kind);
-        values.forEach((name, value) -> {
-            if (value != null && !name.equals("kind")) {
-                words.add(name + "=" + text(value));
-            }
-        });
-        return String.join(" ", words);
+        return kind + " " + words(fields);
+    }
+
+    private static String words(Object fields) {
+        return Json.fields(fields).stream()
+                .filter(field -> field.value() != null)
+                .map(field -> field.name() + "=" + text(field.value()))
+                .collect(Collectors.joining(" "));
     }
 
     private static String text(Object value) {
-        if (value instanceof Map<?, ?> map) {
-            List<String> fields = new ArrayList<>();
-            map.forEach((name, field) -> {
-                if (field != null) {
-                    fields.add(name + "=" + text(field));
-                }
-            });
-            return "{" + String.join(" ", fields) + "}";
-        }
-        if (value instanceof List<?> list) {
-            return "[" + String.join(" ", list.stream().map(Document::text).toList()) + "]";
-        }
-        return value instanceof String string ? quoted(string) : String.valueOf(value);
+        return switch (value) {
+            case Record _, Map<?, ?> _ -> "{" + words(value) + "}";
+            case List<?> list -> list.stream().map(Document::text).collect(Collectors.joining(" ", "[", "]"));
+            case String string -> quoted(string);
+            default -> value.toString();
+        };
     }
 
     /**

@@ -1,104 +1,152 @@
 package io.lograft.broker.dump.format;
 
-import static io.lograft.broker.dump.format.Document.fields;
-
-import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.dump.format.Document.Typed;
 import io.lograft.broker.group.GroupRecord;
+import io.lograft.broker.report.Json;
+import io.lograft.model.TopicId;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Records of the group log as values of a document. Pure. */
 public final class GroupDocuments {
+    private record Unknown() {}
+
+    private record Classic(
+            String groupId,
+            int generation,
+            String protocol,
+            String leaderId,
+            long writtenAtMs,
+            List<ClassicMember> members) {}
+
+    private record ClassicMember(
+            String memberId, String instanceId, String clientId, String clientHost, int assignmentBytes) {}
+
+    private record Member<S>(
+            String groupId,
+            String memberId,
+            boolean isRemoved,
+            @Json.Flat Optional<S> state) {
+        Member(String groupId, String memberId, Optional<S> state) {
+            this(groupId, memberId, state.isEmpty(), state);
+        }
+    }
+
+    private record ConsumerState(
+            String instanceId,
+            String clientId,
+            int memberEpoch,
+            Collection<String> topics,
+            String pattern,
+            List<String> assigned,
+            List<String> revoking,
+            boolean isAway,
+            @Json.IfPresent Optional<Boolean> isClassic) {}
+
+    private record ShareState(String clientId, List<String> topics) {}
+
+    private record Offset(
+            String groupId,
+            TopicId topicId,
+            int partition,
+            boolean isRemoved,
+            @Json.Flat Optional<Commit> commit) {}
+
+    private record Commit(
+            long offset,
+            int leaderEpoch,
+            String metadata,
+            long committedAtMs,
+            @Json.IfPresent Optional<Long> retentionMs) {}
+
+    private record Pending(
+            @Json.Flat Offset offset,
+            long producerId,
+            @Json.Flat Optional<InTransaction> transaction) {}
+
+    private record InTransaction(int producerEpoch, int transactionNumber) {}
+
+    private record Ended(
+            String groupId,
+            long producerId,
+            boolean isRemoved,
+            @Json.IfPresent Optional<Integer> transactionNumber) {}
+
+    private record Outputs(String groupId, List<String> topicIds) {}
+
+    private record Removed(String groupId, String protocol) {}
+
     private GroupDocuments() {}
 
     /** A record of {@code __consumer_offsets}, decoded; empty: of a kind that this version does not know. */
-    public static Map<String, Object> group(Optional<GroupRecord> decoded) {
+    public static Typed group(Optional<GroupRecord> decoded) {
         if (decoded.isEmpty()) {
-            return fields("type", "unknown");
+            return new Typed("unknown", new Unknown());
         }
+        String id = decoded.get().groupId();
         return switch (decoded.get()) {
-            case GroupRecord.ClassicGroup group -> classic(group);
-            case GroupRecord.ConsumerGroup group ->
-                fields(
-                        "type", "consumer-group",
-                        "groupId", group.groupId(),
-                        "epoch", group.epoch(),
-                        "writtenAtMs", group.writtenAtMs());
-            case GroupRecord.ConsumerMember member -> member(member);
-            case GroupRecord.ShareEpoch group ->
-                fields("type", "share-group", "groupId", group.groupId(), "epoch", group.epoch());
-            case GroupRecord.ShareMember member -> shareMember(member);
-            case GroupRecord.Offset offset -> offset(offset);
-            case GroupRecord.PendingOffset offset -> pendingOffset(offset);
-            case GroupRecord.TransactionEnded ended -> transactionEnded(ended);
+            case GroupRecord.ClassicGroup group -> new Typed("classic-group", classic(id, group.generation()));
+            case GroupRecord.ConsumerGroup group -> new Typed("consumer-group", group);
+            case GroupRecord.ConsumerMember member ->
+                new Typed(
+                        "consumer-member",
+                        new Member<>(id, member.memberId(), member.state().map(GroupDocuments::state)));
+            case GroupRecord.ShareEpoch group -> new Typed("share-group", group);
+            case GroupRecord.ShareMember member ->
+                new Typed(
+                        "share-member",
+                        new Member<>(id, member.memberId(), member.state().map(GroupDocuments::state)));
+            case GroupRecord.Offset offset -> new Typed("offset", offset(offset));
+            case GroupRecord.PendingOffset offset -> new Typed("pending-offset", pending(offset));
+            case GroupRecord.TransactionEnded ended ->
+                new Typed(
+                        "transaction-ended",
+                        new Ended(id, ended.producerId(), ended.number().isEmpty(), ended.number()));
             case GroupRecord.Outputs outputs ->
-                fields(
-                        "type", "output-topics",
-                        "groupId", outputs.groupId(),
-                        "topicIds",
-                                outputs.topics().stream().map(Object::toString).toList());
+                new Typed(
+                        "output-topics",
+                        new Outputs(
+                                id,
+                                outputs.topics().stream().map(Object::toString).toList()));
             case GroupRecord.GroupRemoved removed ->
-                fields(
-                        "type",
-                        "group-removed",
-                        "groupId",
-                        removed.groupId(),
-                        "protocol",
-                        removed.kind().toString());
+                new Typed("group-removed", new Removed(id, removed.kind().toString()));
         };
     }
 
-    private static Map<String, Object> classic(GroupRecord.ClassicGroup group) {
-        GroupRecord.ClassicGeneration generation = group.generation();
-        List<Map<String, Object>> members = generation.members().stream()
-                .map(member -> fields(
-                        "memberId", member.identity().memberId(),
-                        "instanceId", member.identity().instanceId(),
-                        "clientId", member.identity().clientId(),
-                        "clientHost", member.identity().clientHost(),
-                        "assignmentBytes", member.assignment().size()))
+    private static Classic classic(String groupId, GroupRecord.ClassicGeneration generation) {
+        List<ClassicMember> members = generation.members().stream()
+                .map(member -> new ClassicMember(
+                        member.identity().memberId(),
+                        member.identity().instanceId(),
+                        member.identity().clientId(),
+                        member.identity().clientHost(),
+                        member.assignment().size()))
                 .toList();
-        return fields(
-                "type", "classic-group",
-                "groupId", group.groupId(),
-                "generation", generation.generationId(),
-                "protocol", generation.protocolName(),
-                "leaderId", generation.leaderId(),
-                "writtenAtMs", generation.writtenAtMs(),
-                "members", members);
+        return new Classic(
+                groupId,
+                generation.generationId(),
+                generation.protocolName(),
+                generation.leaderId(),
+                generation.writtenAtMs(),
+                members);
     }
 
-    private static Map<String, Object> member(GroupRecord.ConsumerMember member) {
-        Map<String, Object> fields =
-                fields("type", "consumer-member", "groupId", member.groupId(), "memberId", member.memberId());
-        Optional<GroupRecord.ConsumerMemberState> state = member.state();
-        fields.put("isRemoved", state.isEmpty());
-        state.ifPresent(known -> {
-            fields.put("instanceId", known.identity().instanceId());
-            fields.put("clientId", known.identity().clientId());
-            fields.put("memberEpoch", known.memberEpoch());
-            fields.put("topics", known.subscription().topics());
-            fields.put("pattern", known.subscription().pattern());
-            fields.put("assigned", held(known.holdings().assigned()));
-            fields.put("revoking", held(known.holdings().revoking()));
-            fields.put("isAway", known.isAway());
-            if (known.isClassic()) {
-                fields.put("isClassic", true);
-            }
-        });
-        return fields;
+    private static ConsumerState state(GroupRecord.ConsumerMemberState member) {
+        return new ConsumerState(
+                member.identity().instanceId(),
+                member.identity().clientId(),
+                member.memberEpoch(),
+                member.subscription().topics(),
+                member.subscription().pattern(),
+                held(member.holdings().assigned()),
+                held(member.holdings().revoking()),
+                member.isAway(),
+                member.isClassic() ? Optional.of(true) : Optional.empty());
     }
 
-    private static Map<String, Object> shareMember(GroupRecord.ShareMember member) {
-        Map<String, Object> fields =
-                fields("type", "share-member", "groupId", member.groupId(), "memberId", member.memberId());
-        fields.put("isRemoved", member.state().isEmpty());
-        member.state().ifPresent(known -> {
-            fields.put("clientId", known.identity().clientId());
-            fields.put("topics", known.topics());
-        });
-        return fields;
+    private static ShareState state(GroupRecord.ShareMemberState member) {
+        return new ShareState(member.identity().clientId(), member.topics());
     }
 
     private static List<String> held(List<GroupRecord.HeldPartition> partitions) {
@@ -107,43 +155,25 @@ public final class GroupDocuments {
                 .toList();
     }
 
-    private static Map<String, Object> offset(GroupRecord.Offset offset) {
-        Map<String, Object> fields = fields(
-                "type", "offset",
-                "groupId", offset.groupId(),
-                "topicId", offset.partition().topic().toString(),
-                "partition", offset.partition().partition());
-        Optional<CommittedOffset> committed = offset.committed();
-        fields.put("isRemoved", committed.isEmpty());
-        committed.ifPresent(known -> {
-            fields.put("offset", known.offset());
-            fields.put("leaderEpoch", known.leaderEpoch());
-            fields.put("metadata", known.metadata());
-            fields.put("committedAtMs", known.committedAtMs());
-            if (known.retentionMs() > 0) {
-                fields.put("retentionMs", known.retentionMs());
-            }
-        });
-        return fields;
+    private static Offset offset(GroupRecord.Offset offset) {
+        Optional<Commit> commit = offset.committed()
+                .map(known -> new Commit(
+                        known.offset(),
+                        known.leaderEpoch(),
+                        known.metadata(),
+                        known.committedAtMs(),
+                        Optional.of(known.retentionMs()).filter(ms -> ms > 0)));
+        return new Offset(
+                offset.groupId(), offset.partition().topic(), offset.partition().partition(), commit.isEmpty(), commit);
     }
 
-    private static Map<String, Object> pendingOffset(GroupRecord.PendingOffset pending) {
-        Map<String, Object> fields = offset(new GroupRecord.Offset(
-                pending.groupId(), pending.partition(), pending.commit().map(GroupRecord.PendingCommit::offset)));
-        fields.put("type", "pending-offset");
-        fields.put("producerId", pending.producerId());
-        pending.commit().ifPresent(commit -> {
-            fields.put("producerEpoch", commit.transaction().producerEpoch());
-            fields.put("transactionNumber", commit.transaction().number());
-        });
-        return fields;
-    }
-
-    private static Map<String, Object> transactionEnded(GroupRecord.TransactionEnded ended) {
-        Map<String, Object> fields =
-                fields("type", "transaction-ended", "groupId", ended.groupId(), "producerId", ended.producerId());
-        fields.put("isRemoved", ended.number().isEmpty());
-        ended.number().ifPresent(number -> fields.put("transactionNumber", number));
-        return fields;
+    private static Pending pending(GroupRecord.PendingOffset pending) {
+        Optional<GroupRecord.PendingCommit> commit = pending.commit();
+        return new Pending(
+                offset(new GroupRecord.Offset(
+                        pending.groupId(), pending.partition(), commit.map(GroupRecord.PendingCommit::offset))),
+                pending.producerId(),
+                commit.map(GroupRecord.PendingCommit::transaction)
+                        .map(open -> new InTransaction(open.producerEpoch(), open.number())));
     }
 }

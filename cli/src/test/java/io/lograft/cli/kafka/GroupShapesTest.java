@@ -2,14 +2,17 @@ package io.lograft.cli.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.report.Json;
+import io.lograft.cli.Result;
+import io.lograft.cli.group.GroupJson;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class FieldsTest {
+class GroupShapesTest {
     @Test
     void aNameWithALineBreakForgesNoRow() {
-        Fields groups = new Fields(Json.object("group", "a\nb\t\"c\" d\\n", "state", "Empty"));
+        Result groups = Result.onlyAsDocument(
+                new GroupJson.Listed("a\nb\t\"c\" d\\n", "Empty", "consumer", 0, 1, OptionalLong.empty()));
 
         assertThat(GroupShapes.names(groups, false, Set.of())).isEqualTo("a\\nb\\t\"c\" d\\n\n");
     }

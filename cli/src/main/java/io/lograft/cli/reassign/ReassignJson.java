@@ -1,0 +1,52 @@
+package io.lograft.cli.reassign;
+
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.Move;
+import io.lograft.client.LograftException;
+import io.lograft.client.reassign.ReassignmentOutcome;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The documents of {@code partition reassign}, which Kafka's tools read too. */
+public final class ReassignJson {
+    /** The format of Kafka's files. */
+    public record Assignment(int version, List<Placed> partitions) {}
+
+    public record Placed(@Json.Flat TopicPartition partition, List<Integer> replicas) {}
+
+    /** It is written as the proposed assignment alone, so that it can be executed as it is. */
+    public record Proposal(
+            @Json.Flat Assignment proposed, @Json.Hidden Assignment current) {}
+
+    public record Executed(boolean dryRun, long throttleBytesPerSecond, Assignment previous, List<Answer> results) {}
+
+    public record Cancelled(List<Answer> results) {}
+
+    public record Answer(
+            @Json.Flat TopicPartition partition,
+            Optional<List<Integer>> replicas,
+            boolean accepted,
+            Optional<ErrorCode> error,
+            Optional<String> message) {
+        static Answer of(ReassignmentOutcome outcome, Map<TopicPartition, List<Integer>> replicas) {
+            return new Answer(
+                    outcome.topicPartition(),
+                    Optional.ofNullable(replicas.get(outcome.topicPartition())),
+                    outcome.isAccepted(),
+                    outcome.refusal().map(LograftException::code),
+                    outcome.refusal().map(LograftException::reason));
+        }
+    }
+
+    public record Status(
+            List<Move.MoveState> underWay, @Json.IfPresent Optional<List<Wanted>> file) {}
+
+    /** A partition of the file that the status is compared with. */
+    public record Wanted(
+            @Json.Flat TopicPartition partition, List<Integer> wanted, List<Integer> replicas, String state) {}
+
+    private ReassignJson() {}
+}
