@@ -92,6 +92,9 @@ final class SourceProperties {
                 .limit(4)
                 .map(cause -> Objects.requireNonNullElse(
                         cause.getMessage(), cause.getClass().getSimpleName()))
+                // Kafka's logins put whole stack traces into their messages.
+                .map(message ->
+                        message.replaceFirst("(?s)\\R\\s+at .*", "").replaceAll("\\b[a-z]+(\\.\\w+)+Exception: ", ""))
                 .distinct()
                 .collect(Collectors.joining(": "));
         // A secret can contain quotes, spaces and the like, so the parser may quote any part of it.
@@ -121,7 +124,11 @@ final class SourceProperties {
             reason = "Lograft does not include the library for MSK's IAM login. Sign in with SCRAM or a client"
                     + " certificate instead (" + reason + ")";
         } else if (reason.contains("JAAS configuration") && !settings.containsKey(ClientFile.JAAS)) {
-            reason = "SASL needs " + ClientFile.JAAS + ", or sasl.username and sasl.password";
+            reason = settings.containsKey("sasl.username")
+                    ? "sasl.username needs the " + ClientFile.MECHANISM + " PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512"
+                    : "SASL needs " + ClientFile.JAAS + ", or sasl.username and sasl.password";
+        } else if (reason.contains("Connection refused") && settings.containsKey(ClientFile.TOKEN_URL)) {
+            reason = "nothing answers at its " + ClientFile.TOKEN_URL + " (" + reason + ")";
         }
         return ClientFile.refusal(source, reason);
     }

@@ -52,4 +52,28 @@ class SourcePropertiesTest {
                 .hasMessageNotContaining("hunter2")
                 .hasNoCause();
     }
+
+    @Test
+    void aMistypedMechanismIsNamed() {
+        Map<String, String> file = ClientFile.parse(SOURCE, """
+                bootstrap.servers=127.0.0.1:1
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=SCRAM
+                sasl.username=a
+                sasl.password=hunter2
+                """);
+        assertThatThrownBy(() -> new KafkaSourceCluster(SOURCE, file).close())
+                .hasMessageContaining("needs the sasl.mechanism PLAIN");
+    }
+
+    @Test
+    void anAbsentTokenServerIsNamedWithoutAStackTrace() {
+        SourceProperties properties = new SourceProperties(
+                SOURCE,
+                Map.of(ClientFile.TOKEN_URL, "http://127.0.0.1:1/token", "bootstrap.servers", SOURCE.address()));
+        Exception failure = new Exception("java.net.ConnectException: Connection refused\n\tat a.B.c(B.java:1)");
+
+        assertThat(properties.unusable(failure))
+                .hasMessageEndingWith("nothing answers at its " + ClientFile.TOKEN_URL + " (Connection refused)");
+    }
 }
