@@ -4,11 +4,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.conditions.ArchConditions;
 import java.util.ServiceLoader;
 
 /** What the packages of the client may use: {@code client → client.core, client.transport → proto}. */
@@ -161,6 +163,36 @@ final class ClientArchitectureTest {
                     "org.slf4j",
                     "io.micrometer..",
                     "java..");
+
+    /** These hand out all others. Released signatures keep them in the package of the records and exceptions. */
+    private static final String ENTRIES = "io[.]lograft[.]client[.](Lograft|Admin)([$].*)?";
+
+    @ArchTest
+    static final ArchRule ONLY_THE_ENTRIES_KNOW_QUEUES = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.lograft.client.queue")
+            .and()
+            .haveNameNotMatching(ENTRIES)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.lograft.client.queue");
+
+    @ArchTest
+    static final ArchRule QUEUES_DO_NOT_KNOW_THE_ENTRIES = classes()
+            .that()
+            .resideInAPackage("io.lograft.client.queue")
+            .should(
+                    ArchConditions.onlyHaveDependenciesWhere(
+                            DescribedPredicate.describe(
+                                    "the target is no entry, except in the signature of the constructor of 0.3.0",
+                                    dependency -> !dependency
+                                                    .getTargetClass()
+                                                    .getName()
+                                                    .matches(ENTRIES)
+                                            || dependency
+                                                    .getDescription()
+                                                    .matches(
+                                                            "Constructor <.*[.]Queues[.]<init>[(][^,]*Session, [^,]*Admin, .*> has parameter .*"))));
 
     @ArchTest
     static final ArchRule THE_COMMAND_LINE_IS_ON_TOP = noClasses()

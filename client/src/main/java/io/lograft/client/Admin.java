@@ -3,6 +3,7 @@ package io.lograft.client;
 import static io.lograft.client.AdminCalls.join;
 
 import io.lograft.client.group.Groups;
+import io.lograft.client.queue.QueueTopics;
 import io.lograft.client.queue.Queues;
 import io.lograft.client.reassign.ReassignmentCalls;
 import io.lograft.client.reassign.ReassignmentOptions;
@@ -37,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
  * again and may then report TOPIC_ALREADY_EXISTS or UNKNOWN_TOPIC; so is a change of the voters, which may then report
  * ALREADY_A_VOTER or UNKNOWN_VOTER.
  */
-public final class Admin {
+public final class Admin implements QueueTopics {
     /** Instead of an offset, for {@link #deleteRecords}: all that is committed by then. */
     public static final long UP_TO_HIGH_WATERMARK = -1;
 
@@ -76,7 +77,11 @@ public final class Admin {
                 .offsetReset(OffsetReset.EARLIEST)
                 .build();
         return new Queues(
-                session, this, group -> new Consumer(session, group, options, timeout, ReadMemory.UNBOUNDED), timeout);
+                session,
+                this,
+                groups,
+                group -> new Consumer(session, group, options, timeout, ReadMemory.UNBOUNDED),
+                timeout);
     }
 
     /** Transactional ids, and the transactions that hold readers back. */
@@ -115,6 +120,7 @@ public final class Admin {
     }
 
     /** Creates a topic; returns its id and its numbers of partitions and replicas. */
+    @Override
     public TopicListing createTopic(NewTopic topic) {
         return join(createTopicAsync(topic));
     }
@@ -177,6 +183,7 @@ public final class Admin {
     }
 
     /** All topics, ordered by name. */
+    @Override
     public List<TopicListing> listTopics() {
         return join(listTopicsAsync());
     }
@@ -187,6 +194,7 @@ public final class Admin {
     }
 
     /** A topic with its partitions and the state of their leaders' logs. */
+    @Override
     public TopicDescription describeTopic(String name) {
         return join(describeTopicAsync(name));
     }

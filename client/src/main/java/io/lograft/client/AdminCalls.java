@@ -1,6 +1,7 @@
 package io.lograft.client;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.client.core.RetryRule;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
 import java.time.Duration;
@@ -39,7 +40,8 @@ final class AdminCalls {
     <Q, R, T> CompletableFuture<T> callLongRunning(
             Calls.Question<Q, R> question, Duration timeout, Function<R, T> decode) {
         // The broker gives up first, so that its answer tells the outcome.
-        return decoded(session.calls().anyBrokerLongRunning(question, timeout.toMillis() + timeoutMs), decode);
+        return decoded(
+                session.calls().anyBroker(question, RetryRule.LONG_CHANGE, timeout.toMillis() + timeoutMs), decode);
     }
 
     private static <R, T> CompletableFuture<T> decoded(CompletableFuture<Calls.Reply<R>> reply, Function<R, T> decode) {

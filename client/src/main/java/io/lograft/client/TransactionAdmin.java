@@ -2,11 +2,12 @@ package io.lograft.client;
 
 import io.grpc.MethodDescriptor;
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.RetryRule;
 import io.lograft.client.transport.Calls;
+import io.lograft.client.transport.LeaderQuestion;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
-import io.lograft.client.transport.group.CoordinatorCalls;
-import io.lograft.model.ErrorCode;
+import io.lograft.client.transport.group.Coordinator;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AbortTransactionRequest;
 import io.lograft.proto.v1.DescribeGroupsRequest;
@@ -62,7 +63,7 @@ public final class TransactionAdmin {
 
     private List<TransactionDescription> list(ListTransactionsRequest request) {
         Map<String, TransactionDescription> found = new TreeMap<>();
-        Map<Integer, ListTransactionsResponse> answers = answer(session.groups()
+        Map<Integer, ListTransactionsResponse> answers = answer(session.calls()
                 .everyBroker(
                         AdminCalls.always(TransactionServiceGrpc.getListTransactionsMethod(), request), timeoutMs));
         ClusterView view = view();
@@ -97,26 +98,20 @@ public final class TransactionAdmin {
 
     /** The transactions that are open in a partition, the oldest first. Asks its leader once. */
     public List<TransactionDescription.InPartition> openIn(TopicPartition partition) {
-        OffsetQuestions questions = new OffsetQuestions(session, timeoutMs);
-        questions.checkExists(partition);
-        ClusterView.Topic topic = questions.awaitTopic(partition.topic());
-        int leader = topic.partitions().get(partition.partition()).leader();
-        if (leader < 0) {
-            throw new LograftException(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + partition + " has no leader");
-        }
-        ListOpenTransactionsRequest request = ListOpenTransactionsRequest.newBuilder()
-                .setTopicId(WireBytes.topicId(topic.id()))
-                .setPartition(partition.partition())
-                .build();
-        CompletableFuture<Calls.Reply<ListOpenTransactionsResponse>> reply = new CompletableFuture<>();
-        session.loop()
-                .execute(() -> Calls.unary(
-                        session.connections().channelTo(leader),
+        new OffsetQuestions(session, timeoutMs).checkExists(partition);
+        LeaderQuestion<ListOpenTransactionsRequest, ListOpenTransactionsResponse, ListOpenTransactionsResponse>
+                question = new LeaderQuestion<>(
                         TransactionServiceGrpc.getListOpenTransactionsMethod(),
-                        request,
-                        timeoutMs,
-                        reply::complete));
-        return answer(session.loop().orClosed(reply)).getTransactionsList().stream()
+                        (view, asked) -> ListOpenTransactionsRequest.newBuilder()
+                                .setTopicId(WireBytes.topicId(
+                                        view.topics().get(partition.topic()).id()))
+                                .setPartition(partition.partition())
+                                .build(),
+                        response -> List.of(new Calls.Reply<>(response, null)));
+        return answer(session.calls().leadersOfAll(List.of(partition), question, RetryRule.ONCE, timeoutMs))
+                .get(partition)
+                .getTransactionsList()
+                .stream()
                 .map(open -> new TransactionDescription.InPartition(
                         Optional.of(open.getHandle().getTransactionalId()).filter(id -> !id.isEmpty()),
                         open.getHandle().getProducerId(),
@@ -135,7 +130,10 @@ public final class TransactionAdmin {
                         ? WireFailures.read(answer.getGroups(0).getFailure())
                         : null);
         ClusterView view = view();
-        return answer(session.groups().coordinator(groupId, question, timeoutMs)).getGroups(0).getPendingList().stream()
+        return answer(Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs))
+                .getGroups(0)
+                .getPendingList()
+                .stream()
                 .map(pending -> new TransactionDescription.InGroup(
                         pending.getProducerId(),
                         pending.getProducerEpoch(),
@@ -145,9 +143,7 @@ public final class TransactionAdmin {
     }
 
     private <Q, R> R ask(String transactionalId, MethodDescriptor<Q, R> method, Q request) {
-        return answer(CoordinatorCalls.ofTransactionalId(session, transactionalId)
-                .call(method, request, timeoutMs)
-                .thenApply(outcome -> new Calls.Reply<>(outcome.answer(), outcome.failure())));
+        return answer(Coordinator.ofTransactionalId(session, transactionalId).ask(method, request, timeoutMs));
     }
 
     private ClusterView view() {

@@ -4,8 +4,8 @@ import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.produce.ProducerIdentity;
 import io.lograft.client.core.produce.TransactionProgress;
+import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.CoordinatorCalls;
 import io.lograft.client.transport.group.TransactionCalls;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -75,7 +75,7 @@ public final class TransactionalProducer implements AutoCloseable {
         this.questions = new OffsetQuestions(session, requestTimeoutMs);
         this.calls = new TransactionCalls(
                 session, Objects.requireNonNull(transactionalId, "transactionalId"), requestTimeoutMs);
-        CoordinatorCalls.Attempted<ProducerIdentity> first = calls.init(transactionTimeoutMs, null);
+        Calls.Reply<ProducerIdentity> first = calls.init(transactionTimeoutMs, null);
         if (first.failure() != null) {
             throw new LograftException(first.failure().code(), first.failure().message());
         }
@@ -212,7 +212,7 @@ public final class TransactionalProducer implements AutoCloseable {
     private void abortWithin(long timeoutMs) {
         producer.runtime().failWaiting(ABORTED);
         end(() -> {
-            CoordinatorCalls.Attempted<ProducerIdentity> outcome = calls.abort(identity, timeoutMs);
+            Calls.Reply<ProducerIdentity> outcome = calls.abort(identity, timeoutMs);
             // The id has expired while the producer was idle. The coordinator refuses if it has a new owner by now.
             boolean hasExpired =
                     outcome.failure() != null && outcome.failure().code() == ErrorCode.UNKNOWN_TRANSACTIONAL_ID;
@@ -220,9 +220,9 @@ public final class TransactionalProducer implements AutoCloseable {
         });
     }
 
-    private void end(Supplier<CoordinatorCalls.Attempted<ProducerIdentity>> call) {
+    private void end(Supplier<Calls.Reply<ProducerIdentity>> call) {
         if (progress.hasWrites()) {
-            CoordinatorCalls.Attempted<ProducerIdentity> outcome = call.get();
+            Calls.Reply<ProducerIdentity> outcome = call.get();
             check(outcome.failure() == null ? null : progress.endFailed(outcome.failure(), outcome.wasRepeated()));
             identity = outcome.answer();
         }

@@ -1,6 +1,10 @@
 package io.lograft.client.core;
 
+import io.lograft.model.Amount;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +85,26 @@ public record ClusterView(
     /** The topic with this id; empty if it was deleted, even if another has its name now. */
     public Optional<Topic> topic(TopicId id) {
         return topics.values().stream().filter(topic -> topic.id().equals(id)).findFirst();
+    }
+
+    /** Why the view lacks this partition. Null if it has it. */
+    public Failure absenceOf(TopicPartition partition) {
+        Topic topic = topics.get(partition.topic());
+        if (topic == null) {
+            return new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic '" + partition.topic() + "'");
+        }
+        int count = topic.partitions().size();
+        return partition.partition() < count
+                ? null
+                : new Failure(
+                        ErrorCode.UNKNOWN_PARTITION,
+                        "topic '" + partition.topic() + "' has " + Amount.of(count, "partition") + ", no "
+                                + partition.partition());
+    }
+
+    /** A partition that the view has. */
+    public Partition partition(TopicPartition partition) {
+        return topics.get(partition.topic()).partitions().get(partition.partition());
     }
 
     public boolean isEmpty() {

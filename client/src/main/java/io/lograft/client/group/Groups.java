@@ -5,6 +5,7 @@ import io.lograft.client.core.ClusterView;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
+import io.lograft.client.transport.group.Coordinator;
 import io.lograft.model.Isolation;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.CommitOffsetsRequest;
@@ -79,7 +80,7 @@ public final class Groups {
     public CompletableFuture<List<GroupListing>> listAsync() {
         Calls.Question<ListGroupsRequest, ListGroupsResponse> question = new Calls.Question<>(
                 GroupServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance(), answer -> null);
-        return session.groups().everyBroker(question, timeoutMs).thenApply(reply -> {
+        return session.calls().everyBroker(question, timeoutMs).thenApply(reply -> {
             Map<String, GroupListing> groups = new TreeMap<>();
             answer(reply)
                     .forEach((broker, answer) -> answer.getGroupsList()
@@ -174,8 +175,8 @@ public final class Groups {
                 GroupServiceGrpc.getDescribeGroupsMethod(),
                 DescribeGroupsRequest.newBuilder().addGroupIds(groupId).build(),
                 answer -> GroupReplies.refusal(answer.getGroupsList()));
-        CompletableFuture<io.lograft.proto.v1.GroupDescription> described = session.groups()
-                .coordinator(groupId, question, timeoutMs)
+        CompletableFuture<io.lograft.proto.v1.GroupDescription> described = Coordinator.ofGroup(session, groupId)
+                .askAsOperator(question, timeoutMs)
                 .thenApply(reply -> answer(reply).getGroups(0));
         CompletableFuture<Map<TopicPartition, Long>> committed = committedAsync(groupId);
         CompletableFuture<ClusterView> view = view();
@@ -210,8 +211,8 @@ public final class Groups {
                 GroupServiceGrpc.getFetchOffsetsMethod(),
                 FetchOffsetsRequest.newBuilder().setGroupId(groupId).build(),
                 answer -> null);
-        return session.groups()
-                .coordinator(groupId, question, withinMs)
+        return Coordinator.ofGroup(session, groupId)
+                .askAsOperator(question, withinMs)
                 .thenApply(Groups::answer)
                 .thenCombine(view(), GroupReplies::committed);
     }
@@ -302,7 +303,7 @@ public final class Groups {
                             GroupServiceGrpc.getCommitOffsetsMethod(),
                             request.build(),
                             answer -> GroupReplies.refusal(partitions, answer));
-                    return session.groups().coordinator(groupId, question, timeoutMs);
+                    return Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs);
                 })
                 .thenApply(Groups::answer)
                 .thenApply(answer -> null);
@@ -322,8 +323,8 @@ public final class Groups {
                 GroupServiceGrpc.getDeleteGroupsMethod(),
                 DeleteGroupsRequest.newBuilder().addGroupIds(groupId).build(),
                 answer -> GroupReplies.refusal(answer.getResultsList()));
-        return session.groups()
-                .coordinator(groupId, question, timeoutMs)
+        return Coordinator.ofGroup(session, groupId)
+                .askAsOperator(question, timeoutMs)
                 .thenApply(Groups::answer)
                 .thenApply(answer -> null);
     }
@@ -346,7 +347,7 @@ public final class Groups {
                                             .toList())));
                     Calls.Question<DeleteOffsetsRequest, DeleteOffsetsResponse> question = new Calls.Question<>(
                             GroupServiceGrpc.getDeleteOffsetsMethod(), request.build(), answer -> null);
-                    return session.groups().coordinator(groupId, question, timeoutMs);
+                    return Coordinator.ofGroup(session, groupId).askAsOperator(question, timeoutMs);
                 })
                 .thenApply(Groups::answer));
     }

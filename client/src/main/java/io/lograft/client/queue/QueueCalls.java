@@ -3,14 +3,16 @@ package io.lograft.client.queue;
 import io.grpc.MethodDescriptor;
 import io.lograft.client.LograftException;
 import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.Route;
 import io.lograft.client.core.queue.WorkerEffect;
 import io.lograft.client.core.queue.WorkerVerdict;
 import io.lograft.client.transport.Calls;
-import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.LeaderQuestion;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
+import io.lograft.client.transport.group.Coordinator;
 import io.lograft.client.transport.queue.QueueWire;
-import io.lograft.model.Backoff;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
@@ -27,17 +29,15 @@ import io.lograft.proto.v1.RedriveQueueResponse;
 import io.lograft.proto.v1.SettleRecordsRequest;
 import io.lograft.proto.v1.SettleRecordsResponse;
 import io.lograft.wire.ErrorCodes;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Takes blocking calls to a queue's coordinator and to the leaders of its partitions, and repeats those that may pass. */
+/** The blocking calls to a queue's coordinator and to the leaders of its partitions. */
 final class QueueCalls {
-    static final int PARTITIONS_MAX = 10_000;
 
     private final Session session;
     private final long timeoutMs;
@@ -52,7 +52,9 @@ final class QueueCalls {
     }
 
     <Q, R> R coordinator(String queue, Calls.Question<Q, R> question) {
-        return answer(session.groups().coordinator(queue, question, timeoutMs).join());
+        return answer(Coordinator.ofGroup(session, queue)
+                .askAsOperator(question, timeoutMs)
+                .join());
     }
 
     /** The view once a broker has answered. */
@@ -81,77 +83,42 @@ final class QueueCalls {
     }
 
     static QueuePartitionId id(ClusterView view, TopicPartition partition) {
-        return QueueWire.message(new PartitionId(known(view, partition).id(), partition.partition()));
-    }
-
-    private static int leader(ClusterView view, TopicPartition partition) {
-        return known(view, partition).partitions().get(partition.partition()).leader();
-    }
-
-    private static ClusterView.Topic known(ClusterView view, TopicPartition partition) {
-        ClusterView.Topic topic = view.topic(partition.topic())
-                .orElseThrow(
-                        () -> new LograftException(ErrorCode.UNKNOWN_TOPIC, "no topic '" + partition.topic() + "'"));
-        if (partition.partition() < 0
-                || partition.partition() >= topic.partitions().size()) {
-            throw new LograftException(ErrorCode.UNKNOWN_PARTITION, "no partition " + partition);
+        Failure absence = view.absenceOf(partition);
+        if (absence != null) {
+            throw exception(absence);
         }
-        return topic;
+        return QueueWire.message(
+                new PartitionId(view.topics().get(partition.topic()).id(), partition.partition()));
     }
 
     /** Gives a command to the leaders. A partition that still fails after this time has the failure in its report. */
     Map<TopicPartition, QueuePartitionReport> command(
             CommandQueueRequest command, List<TopicPartition> partitions, long withinMs) {
+        LeaderQuestion<CommandQueueRequest, CommandQueueResponse, QueuePartitionReport> question = new LeaderQuestion<>(
+                QueueServiceGrpc.getCommandQueueMethod(),
+                (view, asked) -> command.toBuilder()
+                        .addAllPartitions(asked.stream()
+                                .map(partition -> id(view, partition))
+                                .toList())
+                        .build(),
+                response -> response.getReportsList().stream()
+                        .map(report -> new Calls.Reply<>(report, QueueReplies.firstFailure(List.of(report))))
+                        .toList());
         Map<TopicPartition, QueuePartitionReport> reports = new HashMap<>();
-        long deadlineMs = ClientLoop.nowMs() + withinMs;
-        List<TopicPartition> left = partitions;
-        int failures = 0;
-        do {
-            round(command, left, reports, deadlineMs);
-            left = left.stream()
-                    .filter(partition -> reports.get(partition).hasFailure()
-                            && WireFailures.read(reports.get(partition).getFailure())
-                                    .code()
-                                    .isRetriable())
-                    .toList();
-        } while (!left.isEmpty() && pause(++failures, deadlineMs));
+        session.calls()
+                .leadersOfEach(partitions, question, RetryRule.QUEUE_CHANGE, withinMs)
+                .join()
+                .forEach((partition, reply) ->
+                        reports.put(partition, reply.answer() != null ? reply.answer() : unanswered(reply.failure())));
         return reports;
     }
 
-    private void round(
-            CommandQueueRequest command,
-            List<TopicPartition> partitions,
-            Map<TopicPartition, QueuePartitionReport> reports,
-            long deadlineMs) {
-        ClusterView view = session.metadata().view();
-        Map<List<TopicPartition>, CompletableFuture<Calls.Reply<CommandQueueResponse>>> replies = new HashMap<>();
-        partitions.stream()
-                .collect(Collectors.groupingBy(partition -> leader(view, partition)))
-                .forEach((leader, led) -> {
-                    for (int from = 0; from < led.size(); from += PARTITIONS_MAX) {
-                        List<TopicPartition> part = led.subList(from, Math.min(led.size(), from + PARTITIONS_MAX));
-                        CommandQueueRequest.Builder request = command.toBuilder();
-                        part.forEach(partition -> request.addPartitions(id(view, partition)));
-                        replies.put(
-                                part,
-                                ask(leader, QueueServiceGrpc.getCommandQueueMethod(), request.build(), deadlineMs));
-                    }
-                });
-        replies.forEach((part, future) -> {
-            Calls.Reply<CommandQueueResponse> reply = future.join();
-            for (int at = 0; at < part.size(); at++) {
-                reports.put(
-                        part.get(at),
-                        reply.failure() == null ? reply.answer().getReports(at) : failed(view, part, reply.failure()));
-            }
-        });
-    }
-
-    private static QueuePartitionReport failed(ClusterView view, List<TopicPartition> asked, Failure failure) {
-        if (!failure.code().isRetriable()) {
+    /** Throws unless the partition only lacks a leader that answers. */
+    private QueuePartitionReport unanswered(Failure failure) {
+        if (!failure.code().isRetriable() || failure.code() == ErrorCode.UNKNOWN_TOPIC) {
             Failure named = failure;
-            for (TopicPartition partition : asked) {
-                named = named.naming(known(view, partition).id(), partition.topic());
+            for (ClusterView.Topic topic : session.metadata().view().topics().values()) {
+                named = named.naming(topic.id(), topic.name());
             }
             throw exception(named);
         }
@@ -162,94 +129,77 @@ final class QueueCalls {
 
     /** Calls until the broker's redrive is done. The time limit starts again whenever it has got further. */
     Queues.Redriven redrive(String queue, Collection<Queues.LetterId> chosen) {
-        Queues.Redriven sum = new Queues.Redriven(0, 0, 0);
+
         RedriveQueueRequest.Builder request = RedriveQueueRequest.newBuilder().setQueue(queue);
         chosen.forEach(letter ->
                 request.addLettersBuilder().setPartition(letter.partition()).setOffset(letter.offset()));
-        long deadlineMs = ClientLoop.nowMs() + timeoutMs;
-        int failures = 0;
-        while (true) {
-            RedriveQueueResponse part = coordinator(queue, QueueServiceGrpc.getRedriveQueueMethod(), request.build());
-            sum = new Queues.Redriven(
-                    sum.deadLetters() + part.getOffered() + part.getSkipped() + part.getPostponed(),
-                    sum.offered() + part.getOffered(),
-                    sum.postponed() + part.getPostponed());
-            if (part.getDone()) {
-                return sum;
-            }
-            if (!part.getResume().equals(request.getResume())) {
-                request.setResume(part.getResume());
-                deadlineMs = ClientLoop.nowMs() + timeoutMs;
-                failures = 0;
-            }
-            if (part.hasFailure()) {
-                Failure failure = WireFailures.read(part.getFailure());
-                if (!failure.code().isRetriable() || !pause(++failures, deadlineMs)) {
-                    throw exception(failure);
-                }
-            }
-        }
+        List<RedriveQueueResponse> parts = new ArrayList<>();
+        RedriveQueueResponse last;
+        do {
+            last = answer(session.calls()
+                    .drive(untilProgress(request.build(), parts), RetryRule.QUEUE_CHANGE, timeoutMs)
+                    .join());
+            request.setResume(last.getResume());
+        } while (!last.getDone());
+        long offered =
+                parts.stream().mapToLong(RedriveQueueResponse::getOffered).sum();
+        long postponed =
+                parts.stream().mapToLong(RedriveQueueResponse::getPostponed).sum();
+        long skipped =
+                parts.stream().mapToLong(RedriveQueueResponse::getSkipped).sum();
+        return new Queues.Redriven(offered + skipped + postponed, offered, postponed);
+    }
+
+    /** Adds each response to {@code parts}, because one that has failed may have offered letters before. */
+    private Route<RedriveQueueResponse> untilProgress(RedriveQueueRequest request, List<RedriveQueueResponse> parts) {
+        Calls.Question<RedriveQueueRequest, RedriveQueueResponse> question =
+                new Calls.Question<>(QueueServiceGrpc.getRedriveQueueMethod(), request, answer -> null);
+        return attempts -> Coordinator.ofGroup(session, request.getQueue())
+                .askAsOperator(question, timeoutMs)
+                .thenAccept(reply -> {
+                    if (reply.failure() != null) {
+                        attempts.giveUp(reply.failure());
+                        return;
+                    }
+                    RedriveQueueResponse part = reply.answer();
+                    parts.add(part);
+                    Failure failure =
+                            part.hasFailure() && !part.getDone() ? WireFailures.read(part.getFailure()) : null;
+                    boolean isFurther = !part.getResume().equals(request.getResume());
+                    if (failure == null || (isFurther && attempts.rule().repeatsAfter(failure))) {
+                        attempts.succeed(part);
+                    } else {
+                        attempts.fail(failure);
+                    }
+                });
     }
 
     void settle(String queue, LeaseReceipt receipt, WorkerVerdict verdict) {
-        long deadlineMs = ClientLoop.nowMs() + timeoutMs;
-        Failure failure;
-        int failures = 0;
-        do {
-            ClusterView view = view();
-            SettleRecordsRequest request = SettleRecordsRequest.newBuilder()
-                    .setQueue(queue)
-                    .setMember(receipt.member())
-                    .setSettlements(PartitionSettlements.newBuilder()
-                            .setPartition(id(view, receipt.partition()))
-                            .addSpans(QueueWire.message(
-                                    new WorkerEffect.Said(receipt.offset(), receipt.offset(), verdict))))
-                    .build();
-            int leader = leader(view, receipt.partition());
-            failure = failureOf(ask(leader, QueueServiceGrpc.getSettleRecordsMethod(), request, deadlineMs)
-                    .join());
-        } while (failure != null && failure.code().isRetriable() && pause(++failures, deadlineMs));
-        if (failure != null) {
-            throw exception(failure);
-        }
+        WorkerEffect.Said said = new WorkerEffect.Said(receipt.offset(), receipt.offset(), verdict);
+        SettleRecordsRequest request = SettleRecordsRequest.newBuilder()
+                .setQueue(queue)
+                .setMember(receipt.member())
+                .setSettlements(PartitionSettlements.newBuilder()
+                        .setPartition(id(view(), receipt.partition()))
+                        .addSpans(QueueWire.message(said)))
+                .build();
+        LeaderQuestion<SettleRecordsRequest, SettleRecordsResponse, Void> question = new LeaderQuestion<>(
+                QueueServiceGrpc.getSettleRecordsMethod(),
+                (view, asked) -> request,
+                response -> List.of(new Calls.Reply<>(null, failureOf(response.getSettled()))));
+        answer(session.calls()
+                .leadersOfEach(List.of(receipt.partition()), question, RetryRule.QUEUE_CHANGE, timeoutMs)
+                .join()
+                .get(receipt.partition()));
     }
 
-    private static Failure failureOf(Calls.Reply<SettleRecordsResponse> reply) {
-        if (reply.failure() != null) {
-            return reply.failure();
-        }
-        PartitionSettled settled = reply.answer().getSettled();
+    private static Failure failureOf(PartitionSettled settled) {
         if (settled.hasFailure()) {
             return WireFailures.read(settled.getFailure());
         }
         return settled.getLostCount() == 0
                 ? null
                 : new Failure(ErrorCode.LEASE_LOST, "the lease has ended, or the record is settled already");
-    }
-
-    private <Q, R> CompletableFuture<Calls.Reply<R>> ask(
-            int leader, MethodDescriptor<Q, R> method, Q request, long deadlineMs) {
-        if (leader < 0) {
-            return CompletableFuture.completedFuture(
-                    Calls.Reply.failed(new Failure(ErrorCode.LEADER_NOT_AVAILABLE, "the partition has no leader")));
-        }
-        CompletableFuture<Calls.Reply<R>> reply = new CompletableFuture<>();
-        long leftMs = Math.max(1, deadlineMs - ClientLoop.nowMs());
-        session.loop()
-                .execute(() ->
-                        Calls.unary(session.connections().channelTo(leader), method, request, leftMs, reply::complete));
-        return session.loop().orClosed(reply);
-    }
-
-    /** False if there is no time for another attempt, or the client is closed. */
-    private boolean pause(int failures, long deadlineMs) {
-        long delayMs = Backoff.REQUESTS.delayMs(failures);
-        if (ClientLoop.nowMs() + delayMs >= deadlineMs) {
-            return false;
-        }
-        CompletableFuture<Boolean> over = new CompletableFuture<>();
-        session.loop().schedule(() -> over.complete(true), delayMs);
-        return session.loop().orAtEnd(over, false).join();
     }
 
     static <R> R answer(Calls.Reply<R> reply) {

@@ -7,6 +7,7 @@ import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.group.GroupListing;
+import io.lograft.client.group.Groups;
 import io.lograft.client.group.OffsetTarget;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
@@ -54,7 +55,8 @@ public final class Queues {
     /** A description does not wait longer for a partition without a leader. */
     private static final long DESCRIBE_MS_MAX = 5_000;
 
-    private final Admin admin;
+    private final QueueTopics topicAdmin;
+    private final Groups groups;
     private final Function<String, Consumer> consumers;
     private final QueueCalls calls;
     private final long timeoutMs;
@@ -77,11 +79,27 @@ public final class Queues {
     public record LetterId(int partition, long offset) {}
 
     /** For {@code Admin}, which hands it out. {@code consumers} makes a consumer for a group. */
-    public Queues(Session session, Admin admin, Function<String, Consumer> consumers, Duration timeout) {
-        this.admin = admin;
+    public Queues(
+            Session session,
+            QueueTopics topicAdmin,
+            Groups groups,
+            Function<String, Consumer> consumers,
+            Duration timeout) {
+        this.topicAdmin = topicAdmin;
+        this.groups = groups;
         this.consumers = consumers;
         this.timeoutMs = timeout.toMillis();
         this.calls = new QueueCalls(session, timeoutMs);
+    }
+
+    /**
+     * The constructor of 0.3.0.
+     *
+     * @deprecated call {@code Admin.queues()}
+     */
+    @Deprecated(since = "0.4.0")
+    public Queues(Session session, Admin admin, Function<String, Consumer> consumers, Duration timeout) {
+        this(session, admin, new Groups(session, timeout), consumers, timeout);
     }
 
     long timeoutMs() {
@@ -122,7 +140,7 @@ public final class Queues {
     }
 
     private void checkExist(Collection<String> topics) {
-        topics.forEach(admin::describeTopic);
+        topics.forEach(topicAdmin::describeTopic);
     }
 
     /** For a coordinator of 0.3.0, which leaves this to its clients. */
@@ -134,16 +152,16 @@ public final class Queues {
             throw new LograftException(
                     ErrorCode.INVALID_CONFIG, "a queue cannot read its own dead-letter topic '" + name + "'");
         }
-        if (admin.listTopics().stream().noneMatch(topic -> topic.name().equals(name))) {
+        if (topicAdmin.listTopics().stream().noneMatch(topic -> topic.name().equals(name))) {
             try {
-                admin.createTopic(NewTopic.of(name).withPartitions(1).withConfig(TAKES_DEAD_LETTERS, "true"));
+                topicAdmin.createTopic(NewTopic.of(name).withPartitions(1).withConfig(TAKES_DEAD_LETTERS, "true"));
             } catch (LograftException e) {
                 if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
                     throw e;
                 }
             }
         }
-        if (!Boolean.parseBoolean(admin.describeTopic(name).configs().get(TAKES_DEAD_LETTERS))) {
+        if (!Boolean.parseBoolean(topicAdmin.describeTopic(name).configs().get(TAKES_DEAD_LETTERS))) {
             throw new LograftException(
                     ErrorCode.INVALID_CONFIG,
                     "topic '" + name + "' takes no dead letters: set " + TAKES_DEAD_LETTERS
@@ -209,7 +227,7 @@ public final class Queues {
 
     /** All queues, in order of their names. */
     public List<GroupListing> list() {
-        return admin.groups().list().stream()
+        return groups.list().stream()
                 .filter(group -> group.kind().equals("share"))
                 .toList();
     }
@@ -350,9 +368,7 @@ public final class Queues {
             starts.values().removeIf(offset -> offset < 0);
         }
         Map<TopicPartition, Long> offsets = new TreeMap<>();
-        admin.groups()
-                .planFrom(starts, target, partitions)
-                .forEach(move -> offsets.put(move.topicPartition(), move.after()));
+        groups.planFrom(starts, target, partitions).forEach(move -> offsets.put(move.topicPartition(), move.after()));
         return offsets;
     }
 

@@ -5,48 +5,63 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.lograft.client.core.ServerAddress;
-import io.lograft.model.Backoff;
+import io.lograft.client.core.Attempts;
+import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.Route;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
-import io.lograft.proto.v1.DescribeClusterResponse;
+import io.lograft.model.TopicPartition;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
-import java.util.List;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * Unary calls that any broker answers: goes from one to the next until one does, within a time. May be called from any
- * thread; answers come on the client loop.
+ * The unary calls of a client. {@link #drive} repeats one along a {@link Route}, and the other methods name the usual
+ * routes. That to a coordinator is in {@code transport.group}. May be called from any thread. Answers come on the client
+ * loop, and the client's end completes the futures too.
  */
 public final class Calls {
-    private static final long ATTEMPT_MS_MAX = 5_000;
-
     private final ClientLoop loop;
+    private final Metadata metadata;
     private final Connections connections;
-    private final long connectTimeoutMs;
-    private ServerAddress lastGood;
+    private final ToAnyBroker anyBroker;
 
-    Calls(ClientLoop loop, Connections connections, long connectTimeoutMs) {
+    Calls(ClientLoop loop, Metadata metadata, Connections connections, long connectTimeoutMs) {
         this.loop = loop;
+        this.metadata = metadata;
         this.connections = connections;
-        this.connectTimeoutMs = connectTimeoutMs;
+        this.anyBroker = new ToAnyBroker(connections, connectTimeoutMs);
     }
 
-    /** Either an answer or a failure. */
-    public record Reply<R>(R answer, Failure failure) {
+    /**
+     * An answer or a failure.
+     *
+     * @param wasRepeated earlier attempts have failed, and any of them may have taken effect
+     */
+    public record Reply<R>(R answer, Failure failure, boolean wasRepeated) {
+        public Reply(R answer, Failure failure) {
+            this(answer, failure, false);
+        }
+
         /** Nothing but a failure. */
         public static <R> Reply<R> failed(Failure failure) {
             return new Reply<>(null, failure);
         }
+
+        /** The same outcome, with the answer in other words. */
+        public <T> Reply<T> map(Function<R, T> decode) {
+            return new Reply<>(failure == null ? decode.apply(answer) : null, failure, wasRepeated);
+        }
     }
 
     /**
-     * A call that any broker answers.
+     * A request, and how its answer is judged.
      *
      * @param refusal finds the failure in an answer, null for a good one; a passing one is tried again
      * @param whereDone the refusal of a change that was made before. After an attempt whose outcome is not known it
@@ -58,29 +73,79 @@ public final class Calls {
         public Question(MethodDescriptor<Q, R> method, Q request, Function<R, Failure> refusal) {
             this(method, request, refusal, null);
         }
+
+        /** The failure of the call, or else the refusal in its answer. Null for a good answer. */
+        public Failure failureOf(Reply<R> reply) {
+            return reply.failure() != null ? reply.failure() : refusal.apply(reply.answer());
+        }
     }
 
-    /** Asks any broker; tells {@code done} the answer, or the last failure once {@code timeoutMs} is over. */
-    public <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
-        anyBroker(question, timeoutMs, new AttemptPolicy(ATTEMPT_MS_MAX, Calls::mayPass), done);
+    /** Makes attempts along the route until one succeeds, the rule allows no other, or the time is over. */
+    public <R> CompletableFuture<Reply<R>> drive(Route<R> route, RetryRule rule, long timeoutMs) {
+        CompletableFuture<Reply<R>> done = new CompletableFuture<>();
+        drive(route, rule, timeoutMs, done::complete);
+        return loop.orAtEnd(done, new Reply<>(null, ClientLoop.CLOSED, true));
     }
 
-    /** The same as a future, which the client's end completes too. */
+    private <R> void drive(Route<R> route, RetryRule rule, long timeoutMs, Consumer<Reply<R>> done) {
+        Attempts<R> attempts = new Attempts<>(route, rule, timeoutMs, new Attempts.Port<>() {
+            @Override
+            public long nowMs() {
+                return ClientLoop.nowMs();
+            }
+
+            @Override
+            public void schedule(Runnable task, long delayMs) {
+                loop.schedule(task, delayMs);
+            }
+
+            @Override
+            public void ended(R answer, Failure failure, boolean wasRepeated) {
+                done.accept(new Reply<>(answer, failure, wasRepeated));
+            }
+        });
+        loop.execute(attempts::next);
+    }
+
+    /** Goes from one broker to the next until one answers. */
+    public <Q, R> CompletableFuture<Reply<R>> anyBroker(Question<Q, R> question, RetryRule rule, long timeoutMs) {
+        return drive(anyBroker.route(question), rule, timeoutMs);
+    }
+
+    /** The same by the usual rule. */
     public <Q, R> CompletableFuture<Reply<R>> anyBroker(Question<Q, R> question, long timeoutMs) {
-        CompletableFuture<Reply<R>> done = new CompletableFuture<>();
-        anyBroker(question, timeoutMs, done::complete);
-        return loop.orClosed(done);
+        return anyBroker(question, RetryRule.ANY_BROKER, timeoutMs);
     }
 
-    /**
-     * The same for a change that may take long: an attempt that is under way is not given up for another broker's, and
-     * is made again only where nothing came of it or the connection broke. The broker asked has tried for long enough
-     * itself.
-     */
-    public <Q, R> CompletableFuture<Reply<R>> anyBrokerLongRunning(Question<Q, R> question, long timeoutMs) {
-        CompletableFuture<Reply<R>> done = new CompletableFuture<>();
-        anyBroker(question, timeoutMs, new AttemptPolicy(timeoutMs, Calls::isNothingDone), done::complete);
-        return loop.orClosed(done);
+    /** The same for state that belongs to the client loop: {@code done} is not told of the client's end. */
+    public <Q, R> void anyBroker(Question<Q, R> question, long timeoutMs, Consumer<Reply<R>> done) {
+        drive(anyBroker.route(question), RetryRule.ANY_BROKER, timeoutMs, done);
+    }
+
+    /** The answers of all brokers that are not fenced, by their ids. */
+    public <Q, R> CompletableFuture<Reply<Map<Integer, R>>> everyBroker(Question<Q, R> question, long timeoutMs) {
+        return drive(new ToEveryBroker<>(this, metadata, connections, question), RetryRule.GROUP_OPERATOR, timeoutMs);
+    }
+
+    /** The leaders' answers for all of the partitions, or the failure that stood in the way. */
+    public <Q, R, A> CompletableFuture<Reply<Map<TopicPartition, A>>> leadersOfAll(
+            Collection<TopicPartition> partitions, LeaderQuestion<Q, R, A> question, RetryRule rule, long timeoutMs) {
+        metadata.start();
+        return drive(new ToLeaders<>(metadata, connections, question, partitions, ToLeaders.Need.ALL), rule, timeoutMs);
+    }
+
+    /** The last reply for each partition. One that fails does not hold up the others, and a missing topic is not waited for. */
+    public <Q, R, A> CompletableFuture<Map<TopicPartition, Reply<A>>> leadersOfEach(
+            Collection<TopicPartition> partitions, LeaderQuestion<Q, R, A> question, RetryRule rule, long timeoutMs) {
+        metadata.start();
+        ToLeaders<Q, R, A> route = new ToLeaders<>(metadata, connections, question, partitions, ToLeaders.Need.EACH);
+        return drive(route, rule, timeoutMs)
+                .thenApply(end -> ClientLoop.CLOSED.equals(end.failure())
+                        ? partitions.stream()
+                                .distinct()
+                                .collect(Collectors.toMap(
+                                        partition -> partition, partition -> Reply.failed(end.failure())))
+                        : route.replies());
     }
 
     /** Hands the reply to a step that is to complete {@code result}; whatever the step throws fails the result. */
@@ -90,35 +155,6 @@ public final class Calls {
             result.completeExceptionally(unforeseen);
             return null;
         });
-    }
-
-    /** How long one attempt may take, and which of its failures another attempt may get over. */
-    private record AttemptPolicy(long attemptMsMax, Predicate<ErrorCode> mayPass) {}
-
-    /** A topic, partition or broker that one broker does not know is unknown to the others too. */
-    private static boolean mayPass(ErrorCode code) {
-        return switch (code) {
-            case UNKNOWN_TOPIC, UNKNOWN_PARTITION, UNKNOWN_BROKER -> false;
-            default -> code.isRetriable();
-        };
-    }
-
-    /** A starting broker describes an empty cluster, so that an operator can see that it has found no controller. */
-    private static boolean isWithoutMetadata(Object answer) {
-        return answer instanceof DescribeClusterResponse cluster && cluster.getBrokersCount() == 0;
-    }
-
-    private static boolean isNothingDone(ErrorCode code) {
-        return switch (code) {
-            case UNAVAILABLE, BUSY, NOT_CONTROLLER, CONTROLLER_UNAVAILABLE -> true;
-            default -> false;
-        };
-    }
-
-    private <Q, R> void anyBroker(
-            Question<Q, R> question, long timeoutMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
-        long deadlineMs = ClientLoop.nowMs() + timeoutMs;
-        loop.execute(() -> new Attempts<>(question, deadlineMs, policy, done).next());
     }
 
     /** One call on a channel. On the client loop. */
@@ -150,80 +186,5 @@ public final class Calls {
         Throwable cause = thrown.getCause();
         String why = cause == null || cause.getMessage() == null ? "" : " (" + ChannelSecurity.reason(cause) + ")";
         return new Failure(error.code(), error.message() + why);
-    }
-
-    /** The attempts of one call. Owned by: client loop. */
-    private final class Attempts<Q, R> {
-        private final Question<Q, R> question;
-        private final long startMs = ClientLoop.nowMs();
-        private final long deadlineMs;
-        private final AttemptPolicy policy;
-        private final Consumer<Reply<R>> done;
-        private int count;
-        private boolean mayBeDone;
-        private Failure lastCause;
-
-        /** The answer of a starting broker, which counts only if no other broker has one. */
-        private R provisional;
-
-        private Attempts(Question<Q, R> question, long deadlineMs, AttemptPolicy policy, Consumer<Reply<R>> done) {
-            this.question = question;
-            this.deadlineMs = deadlineMs;
-            this.policy = policy;
-            this.done = done;
-        }
-
-        private void next() {
-            List<ServerAddress> candidates = connections.candidates();
-            int first = Math.max(0, candidates.indexOf(lastGood));
-            ServerAddress address = candidates.get((first + count) % candidates.size());
-            count++;
-            long timeoutMs = Math.max(1, Math.min(policy.attemptMsMax(), deadlineMs - ClientLoop.nowMs()));
-            unary(connections.channelAt(address), question.method(), question.request(), timeoutMs, reply -> {
-                Failure failure = reply.failure() != null
-                        ? reply.failure()
-                        : question.refusal().apply(reply.answer());
-                boolean isProvisional = failure == null && isWithoutMetadata(reply.answer());
-                provisional = isProvisional ? reply.answer() : provisional;
-                if (provisional != null && (isProvisional || failure != null)) {
-                    askNextOrSettle(candidates.size());
-                } else if (failure != null && !(mayBeDone && failure.code() == question.whereDone())) {
-                    onFailure(address, failure, candidates.size());
-                } else {
-                    lastGood = address;
-                    done.accept(new Reply<>(reply.answer(), null));
-                }
-            });
-        }
-
-        private void askNextOrSettle(int candidateCount) {
-            if (count < candidateCount && ClientLoop.nowMs() < deadlineMs) {
-                next();
-            } else {
-                done.accept(new Reply<>(provisional, null));
-            }
-        }
-
-        private void onFailure(ServerAddress address, Failure failure, int candidateCount) {
-            mayBeDone |= failure.code() == ErrorCode.REQUEST_TIMED_OUT || failure.code() == ErrorCode.OUTCOME_UNKNOWN;
-            long delayMs = count % candidateCount != 0 ? 0 : Backoff.REQUESTS.delayMs(count / candidateCount + 2);
-            lastCause = failure.after(lastCause);
-            if (!policy.mayPass().test(failure.code())) {
-                done.accept(Reply.failed(failure));
-            } else if (ClientLoop.nowMs() + delayMs >= Math.min(deadlineMs, connectDeadlineMs(failure))) {
-                String last = "no broker could answer; the last one asked, " + address + ": " + failure.message();
-                // The code stays that of a time-out, as a change that timed out may have been made.
-                String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;
-                done.accept(Reply.failed(new Failure(failure.code(), last + before)));
-            } else {
-                loop.schedule(this::next, delayMs);
-            }
-        }
-
-        /** If no broker has ever answered there is probably no cluster, which is to be told soon. */
-        private long connectDeadlineMs(Failure failure) {
-            boolean isUnreachable = lastGood == null && failure.code() == ErrorCode.UNAVAILABLE;
-            return isUnreachable ? startMs + connectTimeoutMs : deadlineMs;
-        }
     }
 }

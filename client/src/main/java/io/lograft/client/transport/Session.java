@@ -24,7 +24,7 @@ public final class Session implements AutoCloseable {
     private final Metadata metadata;
     private final Calls calls;
     private final OffsetLookup offsets;
-    private final GroupCalls groups;
+
     private final LogTransfers transfers;
     private final boolean isEncrypted;
 
@@ -35,9 +35,8 @@ public final class Session implements AutoCloseable {
         isEncrypted = security.isEncrypted();
         connections = new Connections(loop, bootstrap, security);
         metadata = new Metadata(loop, connections);
-        calls = new Calls(loop, connections, connectTimeoutMs);
-        offsets = new OffsetLookup(loop, metadata, connections);
-        groups = new GroupCalls(loop, metadata, connections, calls);
+        calls = new Calls(loop, metadata, connections, connectTimeoutMs);
+        offsets = new OffsetLookup(calls, metadata);
         transfers = new LogTransfers(loop, metadata, connections);
     }
 
@@ -59,10 +58,6 @@ public final class Session implements AutoCloseable {
 
     public OffsetLookup offsets() {
         return offsets;
-    }
-
-    public GroupCalls groups() {
-        return groups;
     }
 
     public LogTransfers transfers() {

@@ -1,6 +1,9 @@
 package io.lograft.client.transport.group;
 
 import io.grpc.MethodDescriptor;
+import io.lograft.client.core.Attempts;
+import io.lograft.client.core.RetryRule;
+import io.lograft.client.core.Route;
 import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
 import io.lograft.model.ErrorCode;
@@ -14,53 +17,54 @@ import io.lograft.proto.v1.GroupServiceGrpc;
 import io.lograft.proto.v1.TransactionServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /**
- * Calls to the coordinator of a group or a transactional id, wherever it is: looks for it first where that is not known, and after each
- * failure by which it may have moved. Callers try again themselves. Owned by: client loop.
+ * The route to the coordinator of a group or a transactional id. It looks for the coordinator where that is not known,
+ * and after each failure by which it may have moved. Owned by: client loop, but the public methods may be called from
+ * any thread.
  */
-final class Coordinator {
+public final class Coordinator {
     private static final long FIND_MS_MAX = 5_000;
     private static final int UNKNOWN = -1;
 
     private final Session session;
-    private final Consumer<Consumer<Calls.Reply<Integer>>> lookUp;
+    private final ObjLongConsumer<Consumer<Calls.Reply<Integer>>> lookUp;
     private final List<Consumer<Failure>> waiting = new ArrayList<>();
     private int brokerId = UNKNOWN;
 
     private <Q, R> Coordinator(
-            Session session, MethodDescriptor<Q, R> method, Q request, Function<R, BrokerEndpoint> found) {
+            Session session, String key, MethodDescriptor<Q, R> method, Q request, Function<R, BrokerEndpoint> found) {
         this.session = session;
         Calls.Question<Q, R> question = new Calls.Question<>(
                 method,
                 request,
                 answer -> found.apply(answer).getHost().isEmpty()
-                        ? new Failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no broker is the coordinator now")
+                        ? new Failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no broker coordinates " + key)
                         : null);
-        this.lookUp = done -> session.calls()
+        this.lookUp = (done, timeoutMs) -> session.calls()
                 .anyBroker(
                         question,
-                        FIND_MS_MAX,
-                        reply -> done.accept(
-                                reply.failure() == null
-                                        ? new Calls.Reply<>(
-                                                found.apply(reply.answer()).getBrokerId(), null)
-                                        : Calls.Reply.failed(reply.failure())));
+                        timeoutMs,
+                        reply -> done.accept(reply.map(found.andThen(BrokerEndpoint::getBrokerId))));
     }
 
-    static Coordinator ofGroup(Session session, String groupId) {
+    public static Coordinator ofGroup(Session session, String groupId) {
         return new Coordinator(
                 session,
+                "group " + groupId,
                 GroupServiceGrpc.getFindCoordinatorMethod(),
                 FindCoordinatorRequest.newBuilder().setGroupId(groupId).build(),
                 FindCoordinatorResponse::getCoordinator);
     }
 
-    static Coordinator ofTransactionalId(Session session, String id) {
+    public static Coordinator ofTransactionalId(Session session, String id) {
         return new Coordinator(
                 session,
+                "transactional id " + id,
                 TransactionServiceGrpc.getFindTransactionCoordinatorMethod(),
                 FindTransactionCoordinatorRequest.newBuilder()
                         .setTransactionalId(id)
@@ -68,7 +72,26 @@ final class Coordinator {
                 FindTransactionCoordinatorResponse::getCoordinator);
     }
 
-    /** Makes a call, once the coordinator is known; {@code done} is told the outcome later, never at once. */
+    /** A producer's or a worker's request. It waits through an outage, and its failure is that of the last attempt. */
+    public <Q, R> CompletableFuture<Calls.Reply<R>> ask(MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
+        Route<R> route = attempts -> call(method, request, attempts.timeoutMs(), reply -> {
+            if (reply.failure() == null) {
+                attempts.succeed(reply.answer());
+            } else {
+                attempts.fail(reply.failure());
+            }
+        });
+        session.metadata().start();
+        return session.calls().drive(route, RetryRule.HELD_BY_COORDINATOR, timeoutMs);
+    }
+
+    /** An operator's request. It fails soon if there is no cluster. */
+    public <Q, R> CompletableFuture<Calls.Reply<R>> askAsOperator(Calls.Question<Q, R> question, long timeoutMs) {
+        session.metadata().start();
+        return session.calls().drive(new OperatorsRoute<>(question), RetryRule.GROUP_OPERATOR, timeoutMs);
+    }
+
+    /** Makes one attempt, once the coordinator is known; {@code done} is told the outcome later, never at once. */
     <Q, R> void call(MethodDescriptor<Q, R> method, Q request, long timeoutMs, Consumer<Calls.Reply<R>> done) {
         if (brokerId != UNKNOWN) {
             send(method, request, timeoutMs, done);
@@ -82,7 +105,7 @@ final class Coordinator {
             }
         });
         if (waiting.size() == 1) {
-            lookUp.accept(reply -> session.loop().execute(() -> found(reply)));
+            lookUp.accept(reply -> session.loop().execute(() -> found(reply)), FIND_MS_MAX);
         }
     }
 
@@ -115,5 +138,46 @@ final class Coordinator {
         List<Consumer<Failure>> asking = List.copyOf(waiting);
         waiting.clear();
         asking.forEach(one -> one.accept(reply.failure()));
+    }
+
+    /** Looks for the coordinator before each attempt, because a refusal inside an answer may mean that it has moved. */
+    private final class OperatorsRoute<Q, R> implements Route<R> {
+        private final Calls.Question<Q, R> question;
+        private Failure earlier;
+
+        private OperatorsRoute(Calls.Question<Q, R> question) {
+            this.question = question;
+        }
+
+        @Override
+        public void attempt(Attempts<R> attempts) {
+            lookUp.accept(
+                    found -> {
+                        if (found.failure() == null) {
+                            askAt(found.answer(), attempts);
+                        } else {
+                            attempts.giveUp(found.failure().after(earlier));
+                        }
+                    },
+                    attempts.leftMs());
+        }
+
+        private void askAt(int broker, Attempts<R> attempts) {
+            Calls.unary(
+                    session.connections().channelTo(broker),
+                    question.method(),
+                    question.request(),
+                    attempts.timeoutMs(),
+                    reply -> {
+                        Failure failure = question.failureOf(reply);
+                        if (failure == null) {
+                            attempts.succeed(reply.answer());
+                        } else {
+                            Failure cause = failure.after(earlier);
+                            earlier = failure;
+                            attempts.fail(cause);
+                        }
+                    });
+        }
     }
 }

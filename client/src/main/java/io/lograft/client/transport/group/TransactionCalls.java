@@ -3,6 +3,7 @@ package io.lograft.client.transport.group;
 import io.lograft.client.core.group.CommitPoint;
 import io.lograft.client.core.group.MemberPort;
 import io.lograft.client.core.produce.ProducerIdentity;
+import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.Failure;
@@ -23,9 +24,9 @@ public final class TransactionCalls {
     private final Session session;
     private final String transactionalId;
     private final long timeoutMs;
-    private final CoordinatorCalls coordinator;
+    private final Coordinator coordinator;
     /** The coordinator of the group that was used last; a producer rarely has several. */
-    private CoordinatorCalls groupCoordinator;
+    private Coordinator groupCoordinator;
 
     private String groupId;
 
@@ -33,11 +34,11 @@ public final class TransactionCalls {
         this.session = session;
         this.transactionalId = transactionalId;
         this.timeoutMs = timeoutMs;
-        this.coordinator = CoordinatorCalls.ofTransactionalId(session, transactionalId);
+        this.coordinator = Coordinator.ofTransactionalId(session, transactionalId);
     }
 
     /** {@code present} is null for a new producer, which fences all earlier ones. */
-    public CoordinatorCalls.Attempted<ProducerIdentity> init(int transactionTimeoutMs, ProducerIdentity present) {
+    public Calls.Reply<ProducerIdentity> init(int transactionTimeoutMs, ProducerIdentity present) {
         InitTransactionsRequest.Builder request = InitTransactionsRequest.newBuilder()
                 .setTransactionalId(transactionalId)
                 .setTimeoutMs(transactionTimeoutMs);
@@ -46,29 +47,28 @@ public final class TransactionCalls {
         }
         return granted(
                 coordinator
-                        .call(TransactionServiceGrpc.getInitTransactionsMethod(), request.build(), timeoutMs)
+                        .ask(TransactionServiceGrpc.getInitTransactionsMethod(), request.build(), timeoutMs)
                         .join(),
                 InitTransactionsResponse::getHandle);
     }
 
     /** Answers with the identity of the next transaction. */
-    public CoordinatorCalls.Attempted<ProducerIdentity> commit(ProducerIdentity identity) {
+    public Calls.Reply<ProducerIdentity> commit(ProducerIdentity identity) {
         return end(identity, true, timeoutMs);
     }
 
-    public CoordinatorCalls.Attempted<ProducerIdentity> abort(ProducerIdentity identity, long withinMs) {
+    public Calls.Reply<ProducerIdentity> abort(ProducerIdentity identity, long withinMs) {
         return end(identity, false, withinMs);
     }
 
-    private CoordinatorCalls.Attempted<ProducerIdentity> end(
-            ProducerIdentity identity, boolean isCommit, long withinMs) {
+    private Calls.Reply<ProducerIdentity> end(ProducerIdentity identity, boolean isCommit, long withinMs) {
         EndTransactionRequest request = EndTransactionRequest.newBuilder()
                 .setHandle(handle(identity))
                 .setCommit(isCommit)
                 .build();
         return granted(
                 coordinator
-                        .call(TransactionServiceGrpc.getEndTransactionMethod(), request, withinMs)
+                        .ask(TransactionServiceGrpc.getEndTransactionMethod(), request, withinMs)
                         .join(),
                 EndTransactionResponse::getNext);
     }
@@ -81,14 +81,14 @@ public final class TransactionCalls {
             Map<PartitionId, CommitPoint> points) {
         if (!group.equals(groupId)) {
             groupId = group;
-            groupCoordinator = CoordinatorCalls.ofGroup(session, group);
+            groupCoordinator = Coordinator.ofGroup(session, group);
         }
         CommitInTransactionRequest request = CommitInTransactionRequest.newBuilder()
                 .setHandle(handle(identity))
                 .setCommit(GroupWire.commit(group, committer, points))
                 .build();
-        CoordinatorCalls.Attempted<CommitInTransactionResponse> outcome = groupCoordinator
-                .call(TransactionServiceGrpc.getCommitInTransactionMethod(), request, timeoutMs)
+        Calls.Reply<CommitInTransactionResponse> outcome = groupCoordinator
+                .ask(TransactionServiceGrpc.getCommitInTransactionMethod(), request, timeoutMs)
                 .join();
         return outcome.failure() != null
                 ? outcome.failure()
@@ -107,15 +107,9 @@ public final class TransactionCalls {
                 .build();
     }
 
-    private static <R> CoordinatorCalls.Attempted<ProducerIdentity> granted(
-            CoordinatorCalls.Attempted<R> outcome, Function<R, TransactionHandle> handle) {
-        if (outcome.failure() != null) {
-            return new CoordinatorCalls.Attempted<>(null, outcome.failure(), outcome.wasRepeated());
-        }
-        TransactionHandle next = handle.apply(outcome.answer());
-        return new CoordinatorCalls.Attempted<>(
-                new ProducerIdentity(next.getProducerId(), (short) next.getProducerEpoch(), true),
-                null,
-                outcome.wasRepeated());
+    private static <R> Calls.Reply<ProducerIdentity> granted(
+            Calls.Reply<R> outcome, Function<R, TransactionHandle> handle) {
+        return outcome.map(handle.andThen(
+                next -> new ProducerIdentity(next.getProducerId(), (short) next.getProducerEpoch(), true)));
     }
 }

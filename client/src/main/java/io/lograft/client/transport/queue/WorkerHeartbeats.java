@@ -1,7 +1,7 @@
 package io.lograft.client.transport.queue;
 
 import io.lograft.client.transport.Session;
-import io.lograft.client.transport.group.CoordinatorCalls;
+import io.lograft.client.transport.group.Coordinator;
 import io.lograft.model.Failure;
 import io.lograft.proto.v1.QueueHeartbeatRequest;
 import io.lograft.proto.v1.QueueServiceGrpc;
@@ -18,7 +18,7 @@ final class WorkerHeartbeats {
     private static final long TIMEOUT_MS = 5_000;
 
     private final Session session;
-    private final CoordinatorCalls coordinator;
+    private final Coordinator coordinator;
     private final QueueHeartbeatRequest request;
 
     // Guarded by this.
@@ -27,7 +27,7 @@ final class WorkerHeartbeats {
 
     WorkerHeartbeats(Session session, WorkerSettings settings) {
         this.session = session;
-        this.coordinator = CoordinatorCalls.ofGroup(session, settings.queue());
+        this.coordinator = Coordinator.ofGroup(session, settings.queue());
         this.request = QueueHeartbeatRequest.newBuilder()
                 .setQueue(settings.queue())
                 .setMember(settings.member())
@@ -42,7 +42,7 @@ final class WorkerHeartbeats {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Failure> done = coordinator
-                .call(QueueServiceGrpc.getQueueHeartbeatMethod(), request, timeoutMs)
+                .ask(QueueServiceGrpc.getQueueHeartbeatMethod(), request, timeoutMs)
                 .thenApply(reply -> {
                     if (reply.failure() != null) {
                         LOG.debug("a heartbeat for queue {} failed: {}", request.getQueue(), reply.failure());
@@ -58,7 +58,7 @@ final class WorkerHeartbeats {
     /** Waits for the heartbeat under way, which would otherwise join again. If this fails, the session times out. */
     synchronized CompletableFuture<?> leave() {
         hasLeft = true;
-        return underWay.thenCompose(done -> coordinator.call(
+        return underWay.thenCompose(done -> coordinator.ask(
                 QueueServiceGrpc.getQueueHeartbeatMethod(),
                 request.toBuilder().setLeave(true).build(),
                 TIMEOUT_MS));

@@ -1,0 +1,68 @@
+package io.lograft.client.core;
+
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** How long one attempt of a call may take, and after which failures there is another. */
+public enum RetryRule {
+    /** A topic, partition or broker that one broker does not know is unknown to the others too. */
+    ANY_BROKER(5_000, retriableBut(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION, ErrorCode.UNKNOWN_BROKER)),
+
+    /**
+     * A change that may take long is not given up for another broker's attempt. It is made again only if nothing came
+     * of it or the connection broke, because the broker has tried for long enough itself.
+     */
+    LONG_CHANGE(
+            Long.MAX_VALUE,
+            Set.of(ErrorCode.UNAVAILABLE, ErrorCode.BUSY, ErrorCode.NOT_CONTROLLER, ErrorCode.CONTROLLER_UNAVAILABLE)
+                    ::contains),
+
+    /** An operator waits neither for a missing topic nor for a rebalance, which may last long. */
+    GROUP_OPERATOR(
+            5_000, retriableBut(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION, ErrorCode.REBALANCE_IN_PROGRESS)),
+
+    /** An attempt lasts longer than a coordinator holds a request of a producer or a worker. */
+    HELD_BY_COORDINATOR(8_000, ErrorCode::isRetriable),
+
+    /** Offsets of partitions that are taken to exist, even if a leader does not know them yet. */
+    OFFSETS(3_000, ErrorCode::isRetriable),
+
+    /** Offsets of partitions that may have been deleted. */
+    OFFSETS_IF_PRESENT(3_000, retriableBut(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION)),
+
+    /** A command or settlement is not sent again while a queue's leader may still carry it out, and count it. */
+    QUEUE_CHANGE(Long.MAX_VALUE, ErrorCode::isRetriable),
+
+    /** The caller decides what follows a failure. */
+    ONCE(Long.MAX_VALUE, code -> false);
+
+    private final long attemptMsMax;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
+    private final Predicate<ErrorCode> repeats;
+
+    RetryRule(long attemptMsMax, Predicate<ErrorCode> repeats) {
+        this.attemptMsMax = attemptMsMax;
+        this.repeats = repeats;
+    }
+
+    private static Predicate<ErrorCode> retriableBut(ErrorCode... lasting) {
+        return code -> code.isRetriable() && !List.of(lasting).contains(code);
+    }
+
+    long attemptMsMax() {
+        return attemptMsMax;
+    }
+
+    /** True if an attempt is given up while the call still has time for another. */
+    public boolean cutsAttemptsShort() {
+        return attemptMsMax != Long.MAX_VALUE;
+    }
+
+    public boolean repeatsAfter(Failure failure) {
+        return repeats.test(failure.code());
+    }
+}

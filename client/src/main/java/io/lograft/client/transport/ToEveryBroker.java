@@ -1,0 +1,97 @@
+package io.lograft.client.transport;
+
+import io.lograft.client.core.Attempts;
+import io.lograft.client.core.ClusterView;
+import io.lograft.client.core.Route;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The route of one call to all brokers that are not fenced. If one fails, all are asked again, because a group may have
+ * moved between them meanwhile. Owned by: client loop.
+ */
+final class ToEveryBroker<Q, R> implements Route<Map<Integer, R>> {
+    private final Calls calls;
+    private final Metadata metadata;
+    private final Connections connections;
+    private final Calls.Question<Q, R> question;
+    private Failure lastFailure;
+    private int pending;
+
+    ToEveryBroker(Calls calls, Metadata metadata, Connections connections, Calls.Question<Q, R> question) {
+        this.calls = calls;
+        this.metadata = metadata;
+        this.connections = connections;
+        this.question = question;
+    }
+
+    @Override
+    public void attempt(Attempts<Map<Integer, R>> attempts) {
+        if (!metadata.view().isEmpty()) {
+            askAll(attempts);
+            return;
+        }
+        // Where no broker is there at all, this finds out much sooner than metadata would be waited for.
+        calls.anyBroker(question, attempts.leftMs(), first -> {
+            if (first.failure() != null && first.failure().code() == ErrorCode.UNAVAILABLE) {
+                attempts.giveUp(first.failure());
+            } else {
+                awaitBrokers(attempts);
+            }
+        });
+    }
+
+    private void awaitBrokers(Attempts<Map<Integer, R>> attempts) {
+        metadata.await(view -> !view.isEmpty(), attempts.leftMs()).thenAccept(known -> {
+            if (known.failure() != null) {
+                attempts.giveUp(known.failure());
+            } else {
+                askAll(attempts);
+            }
+        });
+    }
+
+    private void askAll(Attempts<Map<Integer, R>> attempts) {
+        Failure earlier = lastFailure;
+        lastFailure = null;
+        Map<Integer, R> answers = new TreeMap<>();
+        List<Integer> brokers = metadata.view().brokers().values().stream()
+                .filter(broker -> !broker.isFenced())
+                .map(ClusterView.Broker::id)
+                .toList();
+        // One more, so that the attempt cannot end before all are asked.
+        pending = brokers.size() + 1;
+        for (int broker : brokers) {
+            Calls.unary(
+                    connections.channelTo(broker),
+                    question.method(),
+                    question.request(),
+                    attempts.timeoutMs(),
+                    reply -> {
+                        Failure failure = question.failureOf(reply);
+                        if (failure == null) {
+                            answers.put(broker, reply.answer());
+                        } else {
+                            lastFailure = new Failure(failure.code(), "broker " + broker + ": " + failure.message())
+                                    .after(earlier);
+                        }
+                        oneEnded(attempts, answers);
+                    });
+        }
+        oneEnded(attempts, answers);
+    }
+
+    private void oneEnded(Attempts<Map<Integer, R>> attempts, Map<Integer, R> answers) {
+        if (--pending > 0) {
+            return;
+        }
+        if (lastFailure == null) {
+            attempts.succeed(answers);
+        } else {
+            attempts.fail(lastFailure);
+        }
+    }
+}
