@@ -41,8 +41,7 @@ final class BrokerDrainCommand extends ClusterVerb {
         int total = changed + left(drain);
         try (Progress progress =
                 drain.isComplete() ? null : Progress.ofPartitions("drain broker " + brokerId, total, context.err())) {
-            while (!drain.isComplete() && !patience.isOver()) {
-                pause();
+            while (!drain.isComplete() && patience.pause(PAUSE_MS)) {
                 int leftBefore = drain.leadershipsLeft() + drain.inSyncLeft();
                 int shown = left(drain);
                 drain = Patience.throughOutage(() -> cluster.admin().drainBroker(brokerId));
@@ -75,15 +74,6 @@ final class BrokerDrainCommand extends ClusterVerb {
             out.println("it stays drained until you restart it: broker stop, then broker start (or local restart "
                     + brokerId + ")");
         });
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CliFailure("INTERRUPTED", "the broker continues to drain");
-        }
     }
 
     private record Drained(

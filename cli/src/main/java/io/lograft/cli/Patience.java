@@ -2,10 +2,12 @@ package io.lograft.cli;
 
 import io.lograft.client.LograftException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
-/** How long a command waits: a time limit that starts again whenever there is progress. For one thread. */
+/** How a command waits: it polls within a time limit, which starts again whenever there is progress. For one thread. */
 public final class Patience {
     private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
     private static final Duration LEFT_MIN = Duration.ofMillis(1);
@@ -14,6 +16,11 @@ public final class Patience {
     private final Duration limit;
     private final LongSupplier clockNs;
     private long sinceNs;
+
+    /** A request to a cluster. */
+    public interface Question<T> {
+        T ask() throws InterruptedException;
+    }
 
     /** Starts now. */
     public Patience(Duration limit) {
@@ -27,22 +34,17 @@ public final class Patience {
         this.sinceNs = clockNs.getAsLong();
     }
 
+    /** For work whose end the user waits for, however long it takes. */
+    public static Patience unlimited() {
+        return new Patience(ChronoUnit.FOREVER.getDuration());
+    }
+
     /**
      * Asks a cluster that has answered before. It keeps asking through an outage of up to a minute, because the work
      * that the command waits for goes on after it.
      */
-    public static <T> T throughOutage(Supplier<T> question) throws InterruptedException {
-        Patience patience = new Patience(OUTAGE_MAX);
-        while (true) {
-            try {
-                return question.get();
-            } catch (LograftException failed) {
-                if (!isOutage(failed) || patience.isOver()) {
-                    throw failed;
-                }
-                Thread.sleep(RETRY_MS);
-            }
-        }
+    public static <T> T throughOutage(Question<T> question) throws InterruptedException {
+        return new Patience(OUTAGE_MAX).retrying(question, Patience::isOutage);
     }
 
     private static boolean isOutage(LograftException failed) {
@@ -50,6 +52,38 @@ public final class Patience {
             case UNAVAILABLE, REQUEST_TIMED_OUT, BUSY, CONTROLLER_UNAVAILABLE, OUTCOME_UNKNOWN -> true;
             default -> false;
         };
+    }
+
+    /** Checks the condition after each pause until it holds. False if the time is over first. */
+    public boolean until(BooleanSupplier condition, long pauseMs) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            if (!pause(pauseMs)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Asks again after each failure that may pass. Throws the last failure once the time is over. */
+    public <T> T retrying(Question<T> question, Predicate<LograftException> mayPass) throws InterruptedException {
+        while (true) {
+            try {
+                return question.ask();
+            } catch (LograftException failed) {
+                if (!mayPass.test(failed) || !pause(RETRY_MS)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /** Waits before the next check of a loop. False at once if the time is over. */
+    public boolean pause(long pauseMs) throws InterruptedException {
+        if (isOver()) {
+            return false;
+        }
+        Thread.sleep(pauseMs);
+        return true;
     }
 
     /** There was progress, so the time starts again. */

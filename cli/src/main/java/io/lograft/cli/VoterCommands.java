@@ -2,7 +2,6 @@ package io.lograft.cli;
 
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
-import io.lograft.client.LograftException;
 import io.lograft.client.QuorumDescription;
 import io.lograft.model.ErrorCode;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,36 +54,27 @@ final class VoterCommands {
             Duration timeout = checkedTimeout(spec, timeoutSeconds);
             Patience patience = new Patience(timeout);
             awaitController(admin, timeout.compareTo(CONTROLLER_WAIT) < 0 ? timeout : CONTROLLER_WAIT);
-            String lastReason = "";
-            while (true) {
-                try {
-                    return await(context, what, change.apply(id, patience.left()), patience);
-                } catch (LograftException refused) {
-                    boolean mayPass = refused.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS
-                            || refused.code() == ErrorCode.CONTROLLER_UNAVAILABLE;
-                    if (!mayPass || patience.isOver()) {
-                        throw refused;
-                    }
-                    if (!refused.reason().equals(lastReason)) {
-                        lastReason = refused.reason();
-                        context.err().println(what + ": waiting, as " + lastReason);
-                    }
-                    Thread.sleep(PAUSE_MS);
-                }
-            }
+            AtomicReference<String> told = new AtomicReference<>("");
+            return patience.retrying(
+                    () -> await(context, what, change.apply(id, patience.left()), patience), refused -> {
+                        boolean mayPass = refused.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS
+                                || refused.code() == ErrorCode.CONTROLLER_UNAVAILABLE;
+                        if (mayPass
+                                && !patience.isOver()
+                                && !told.getAndSet(refused.reason()).equals(refused.reason())) {
+                            context.err().println(what + ": waiting, as " + refused.reason());
+                        }
+                        return mayPass;
+                    });
         }
 
         /** A quorum that has lost its majority is not worth the whole timeout. */
         private static void awaitController(Admin admin, Duration atMost) throws InterruptedException {
-            Patience patience = new Patience(atMost);
-            while (admin.describeCluster().controllerId() < 0) {
-                if (patience.isOver()) {
-                    throw new CliFailure(
-                            "CONTROLLER_UNAVAILABLE",
-                            "there has been no controller for " + atMost.toSeconds() + " s, and nothing was changed; a"
-                                    + " majority of the voters must run");
-                }
-                Thread.sleep(PAUSE_MS);
+            if (!new Patience(atMost).until(() -> admin.describeCluster().controllerId() >= 0, PAUSE_MS)) {
+                throw new CliFailure(
+                        "CONTROLLER_UNAVAILABLE",
+                        "there has been no controller for " + atMost.toSeconds() + " s, and nothing was changed; a"
+                                + " majority of the voters must run");
             }
         }
 

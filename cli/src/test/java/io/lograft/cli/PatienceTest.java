@@ -29,6 +29,29 @@ class PatienceTest {
     }
 
     @Test
+    void aConditionIsCheckedUntilItHoldsOrTheTimeIsOver() throws InterruptedException {
+        assertThat(new Patience(Duration.ofNanos(5), () -> nowNs).until(() -> ++nowNs == 5, 0))
+                .isTrue();
+
+        nowNs = 0;
+        assertThat(new Patience(Duration.ofNanos(5), () -> nowNs).until(() -> ++nowNs == 6, 0))
+                .isFalse();
+        assertThat(nowNs).isEqualTo(5);
+        assertThat(Patience.unlimited().until(() -> ++nowNs == 9, 0)).isTrue();
+    }
+
+    @Test
+    void aFailureThatMayPassIsThrownOnceTheTimeIsOver() {
+        assertThatThrownBy(() -> new Patience(Duration.ZERO)
+                        .retrying(
+                                () -> {
+                                    throw new LograftException(ErrorCode.BUSY, "attempt " + ++nowNs);
+                                },
+                                failed -> true))
+                .hasMessage("BUSY: attempt 1");
+    }
+
+    @Test
     void anOutageIsWaitedOutButARefusalIsNot() {
         Queue<ErrorCode> answers = new ArrayDeque<>(List.of(ErrorCode.UNAVAILABLE, ErrorCode.BROKER_FENCED));
         assertThatThrownBy(() -> Patience.throughOutage(() -> {

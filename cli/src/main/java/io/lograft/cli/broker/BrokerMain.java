@@ -20,6 +20,7 @@ import io.lograft.broker.app.process.Resources;
 import io.lograft.broker.host.LastDirectoryException;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.broker.BackgroundStart.Return;
 import io.lograft.metadata.setting.SecuritySettingTable;
@@ -292,16 +293,13 @@ public final class BrokerMain {
         }
         ProcessHandle process = found.get();
         process.destroy();
-        long deadline = System.nanoTime() + STOP_MAX.toNanos();
-        while (ProcessState.of(process) != ProcessState.ENDED) {
-            if (System.nanoTime() > deadline) {
-                return fail(
-                        "REQUEST_TIMED_OUT",
-                        "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()
-                                + " s; it is still shutting down");
-            }
-            Thread.sleep(POLL_MS);
+        if (!new Patience(STOP_MAX).until(() -> ProcessState.of(process) == ProcessState.ENDED, POLL_MS)) {
+            return fail(
+                    "REQUEST_TIMED_OUT",
+                    "process " + process.pid() + " still runs after " + STOP_MAX.toSeconds()
+                            + " s; it is still shutting down");
         }
+
         int brokerId = config.brokerId().value();
         record Stopped(int brokerId, long pid, boolean stopped) {}
         out.println(

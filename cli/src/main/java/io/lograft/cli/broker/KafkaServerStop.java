@@ -2,6 +2,7 @@ package io.lograft.cli.broker;
 
 import io.lograft.broker.app.process.ProcessState;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import io.lograft.cli.local.Signals;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -52,15 +53,12 @@ final class KafkaServerStop {
             err.println("error: " + foreign.code() + ": " + foreign.getMessage());
             return 1;
         }
-        long deadlineNs = System.nanoTime() + STOP_MAX.toNanos();
+        Patience patience = new Patience(STOP_MAX);
         for (ProcessHandle broker : brokers) {
-            while (ProcessState.of(broker) != ProcessState.ENDED) {
-                if (System.nanoTime() - deadlineNs > 0) {
-                    err.println("error: REQUEST_TIMED_OUT: process " + broker.pid() + " still runs after "
-                            + STOP_MAX.toSeconds() + " s; it is still shutting down");
-                    return 1;
-                }
-                Thread.sleep(POLL_MS);
+            if (!patience.until(() -> ProcessState.of(broker) == ProcessState.ENDED, POLL_MS)) {
+                err.println("error: REQUEST_TIMED_OUT: process " + broker.pid() + " still runs after "
+                        + STOP_MAX.toSeconds() + " s; it is still shutting down");
+                return 1;
             }
         }
         return 0;

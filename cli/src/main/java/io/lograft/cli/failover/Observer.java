@@ -1,6 +1,7 @@
 package io.lograft.cli.failover;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
@@ -64,12 +65,8 @@ final class Observer {
     }
 
     static void await(String what, Duration atMost, BooleanSupplier condition) throws InterruptedException {
-        long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > atMost.toNanos()) {
-                throw new CliFailure("REQUEST_TIMED_OUT", "not within " + atMost.toSeconds() + " s: " + what);
-            }
-            Thread.sleep(POLL_MS);
+        if (!new Patience(atMost).until(condition, POLL_MS)) {
+            throw new CliFailure("REQUEST_TIMED_OUT", "not within " + atMost.toSeconds() + " s: " + what);
         }
     }
 }

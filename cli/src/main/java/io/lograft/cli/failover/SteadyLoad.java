@@ -1,17 +1,18 @@
 package io.lograft.cli.failover;
 
+import io.lograft.cli.Patience;
 import io.lograft.cli.load.Pacer;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
+import java.time.Duration;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Sends records at a fixed rate to all partitions in turn, on a thread of its own, until it is closed. The times at
  * which records are due are fixed beforehand, so a producer that blocks shows as latency and not as a lower rate.
  */
 final class SteadyLoad implements AutoCloseable {
-    private static final long DECIDED_MS_MAX = 60_000;
+    private static final Duration DECIDED_MAX = Duration.ofSeconds(60);
     private static final long POLL_MS = 5;
 
     private final Producer producer;
@@ -75,14 +76,7 @@ final class SteadyLoad implements AutoCloseable {
 
     /** Waits until the fate of every record of a closed window is known; false if that takes too long. */
     static boolean awaitDecided(Window closed) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DECIDED_MS_MAX);
-        while (!closed.isDecided()) {
-            if (System.nanoTime() > deadlineNs) {
-                return false;
-            }
-            Thread.sleep(POLL_MS);
-        }
-        return true;
+        return new Patience(DECIDED_MAX).until(closed::isDecided, POLL_MS);
     }
 
     /** Sends nothing more. */

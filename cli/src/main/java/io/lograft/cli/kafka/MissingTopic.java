@@ -1,19 +1,19 @@
 package io.lograft.cli.kafka;
 
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Asks for a topic that does not exist as Kafka's clients do, so {@code auto.create.topics.enable} and the ACLs decide
  * whether it is created. If it is not, the command that follows reports the missing topic.
  */
 record MissingTopic(String name) implements Translation.Work {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long RETRY_MS = 100;
 
     @Override
@@ -21,13 +21,16 @@ record MissingTopic(String name) implements Translation.Work {
         if (!isMissing(clients) || !clients.hasKafkaPort()) {
             return;
         }
-        long deadlineNs = System.nanoTime() + PATIENCE_NS;
+        Patience patience = new Patience(PATIENCE);
         try (KafkaPort port = clients.port()) {
             // This is the answer while the topic is being created.
-            while (port.metadata(List.of(name)).errors().get(name) == Errors.LEADER_NOT_AVAILABLE
-                    && System.nanoTime() < deadlineNs) {
-                Utils.sleep(RETRY_MS);
-            }
+            boolean isWaiting;
+            do {
+                isWaiting = port.metadata(List.of(name)).errors().get(name) == Errors.LEADER_NOT_AVAILABLE;
+            } while (isWaiting && patience.pause(RETRY_MS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CliFailure("INTERRUPTED", "topic " + name + " is still being created");
         } catch (IOException e) {
             throw new CliFailure("UNAVAILABLE", "topic " + name + " could not be created: " + e.getMessage());
         }

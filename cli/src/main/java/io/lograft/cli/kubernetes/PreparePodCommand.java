@@ -28,7 +28,7 @@ final class PreparePodCommand extends KubernetesVerb {
     /** Kubernetes updates mounted files about once a minute. */
     private static final Duration FILE_WAIT_MAX = Duration.ofMinutes(3);
 
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final long POLL_MS = 500;
 
     @Parameters(paramLabel = "ID", description = "Id of the broker.")
     private int id;
@@ -101,16 +101,13 @@ final class PreparePodCommand extends KubernetesVerb {
         if (!Files.exists(file)) {
             context.err().println("waiting for " + file);
         }
-        Patience patience = new Patience(FILE_WAIT_MAX);
-        while (!Files.exists(file)) {
-            if (patience.isOver()) {
-                throw new CliFailure(
-                        "INVALID_CONFIG",
-                        "there is no " + file + "; add brokers with \"helm upgrade\", not with \"kubectl scale\", and"
-                                + " check that the job for the certificates has succeeded");
-            }
-            Thread.sleep(POLL);
+        if (!new Patience(FILE_WAIT_MAX).until(() -> Files.exists(file), POLL_MS)) {
+            throw new CliFailure(
+                    "INVALID_CONFIG",
+                    "there is no " + file + "; add brokers with \"helm upgrade\", not with \"kubectl scale\", and"
+                            + " check that the job for the certificates has succeeded");
         }
+
         return file;
     }
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -212,7 +212,7 @@ public final class LocalCluster {
         }
         long deadline = System.nanoTime() + timeout.toNanos();
         for (int id : running) {
-            awaitEnd(id, Math.max(0, deadline - System.nanoTime()));
+            awaitEnd(id, Duration.ofNanos(deadline - System.nanoTime()));
         }
         return running;
     }
@@ -222,14 +222,14 @@ public final class LocalCluster {
         ProcessHandle process = process(checked(brokerId))
                 .orElseThrow(() -> new CliFailure("UNAVAILABLE", "broker " + brokerId + " does not run"));
         Signals.kill(process);
-        awaitEnd(brokerId, TimeUnit.SECONDS.toNanos(10));
+        awaitEnd(brokerId, Duration.ofSeconds(10));
         return process.pid();
     }
 
     /** Stops a broker in an orderly way, if it runs, and kills it if it has not stopped in time. */
     public void stop(int brokerId, Duration timeout) throws IOException, InterruptedException {
         process(checked(brokerId)).ifPresent(Signals::end);
-        awaitEnd(brokerId, timeout.toNanos());
+        awaitEnd(brokerId, timeout);
     }
 
     /** Stops a broker in an orderly way, if it runs, starts it, and returns once it is ready. */
@@ -380,7 +380,7 @@ public final class LocalCluster {
                 }
                 nextLook.renew();
             }
-            if (patience.isOver()) {
+            if (!patience.pause(READY_POLL_MS)) {
                 int late = waiting.element();
                 String state =
                         ReadyProbe.state(ReadyProbe.loopback(layout.ports().http(late)));
@@ -389,7 +389,6 @@ public final class LocalCluster {
                         "broker " + late + " is not ready, and has made no progress for " + timeout.toSeconds() + " s ("
                                 + state + "); its output is in " + layout.outputFile(late));
             }
-            Thread.sleep(READY_POLL_MS);
         }
     }
 
@@ -406,16 +405,12 @@ public final class LocalCluster {
     }
 
     /** Waits until the broker's process has ended, and kills it when the time is over. */
-    private void awaitEnd(int brokerId, long timeoutNs) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + timeoutNs;
-        boolean isKilled = false;
+    private void awaitEnd(int brokerId, Duration timeout) throws IOException, InterruptedException {
         Optional<ProcessHandle> process = process(brokerId);
-        while (process.isPresent() && ProcessState.of(process.get()) != ProcessState.ENDED) {
-            if (!isKilled && System.nanoTime() > deadline) {
-                Signals.kill(process.get());
-                isKilled = true;
-            }
-            Thread.sleep(POLL_MS);
+        BooleanSupplier hasEnded = () -> process.isEmpty() || ProcessState.of(process.get()) == ProcessState.ENDED;
+        if (!new Patience(timeout).until(hasEnded, POLL_MS)) {
+            Signals.kill(process.orElseThrow());
+            Patience.unlimited().until(hasEnded, POLL_MS);
         }
         Files.deleteIfExists(layout.processFile(brokerId));
     }

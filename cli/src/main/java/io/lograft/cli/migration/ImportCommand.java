@@ -2,6 +2,7 @@ package io.lograft.cli.migration;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import io.lograft.cli.Progress;
 import io.lograft.cli.migration.files.GroupOffsetsLog;
 import io.lograft.client.Lograft;
@@ -13,6 +14,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +51,7 @@ final class ImportCommand implements Callable<Integer> {
     /** The metadata version from which every broker takes batches of other logs. */
     private static final int VERSION_MIN = 2;
 
-    private static final long VERSION_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final Duration VERSION_WAIT = Duration.ofSeconds(3);
     private static final long VERSION_POLL_MS = 100;
 
     @Parameters(
@@ -148,15 +150,12 @@ final class ImportCommand implements Callable<Integer> {
 
     /** A new cluster takes the latest version a moment after its start. */
     private static void awaitVersion(Lograft cluster) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + VERSION_WAIT_NS;
-        while (cluster.admin().describeCluster().metadataVersion() < VERSION_MIN) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new LograftException(
-                        ErrorCode.UNSUPPORTED_VERSION,
-                        "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"
-                                + " upgrade. Nothing was written");
-            }
-            Thread.sleep(VERSION_POLL_MS);
+        if (!new Patience(VERSION_WAIT)
+                .until(() -> cluster.admin().describeCluster().metadataVersion() >= VERSION_MIN, VERSION_POLL_MS)) {
+            throw new LograftException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "the cluster's metadata version does not support imports: upgrade all brokers, then run lograft metadata"
+                            + " upgrade. Nothing was written");
         }
     }
 

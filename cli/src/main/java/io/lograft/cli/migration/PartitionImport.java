@@ -1,6 +1,7 @@
 package io.lograft.cli.migration;
 
 import io.lograft.cli.FileTrouble;
+import io.lograft.cli.Patience;
 import io.lograft.client.Admin;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
@@ -12,16 +13,16 @@ import io.lograft.record.ChunkBuilder;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Writes the missing records of one partition. For one thread. */
 final class PartitionImport {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long RETRY_MS = 300;
 
     private final Admin admin;
@@ -99,7 +100,7 @@ final class PartitionImport {
 
     /** Sends until all is committed. After a failure, the part of the chunk that is in the log is not sent again. */
     private void send(ByteBuffer chunk) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + PATIENCE_NS;
+        Patience patience = new Patience(PATIENCE);
         for (ByteBuffer left = chunk; left.hasRemaining(); left = rest(left)) {
             try {
                 admin.appendAtOffset(partition, left.slice());
@@ -107,10 +108,9 @@ final class PartitionImport {
             } catch (LograftException e) {
                 // The log end may be above the high watermark for a while.
                 boolean mayPass = e.code().isRetriable() || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE;
-                if (!mayPass || System.nanoTime() > deadlineNs) {
+                if (!mayPass || !patience.pause(RETRY_MS)) {
                     throw e;
                 }
-                Thread.sleep(RETRY_MS);
             }
         }
         written = collected;

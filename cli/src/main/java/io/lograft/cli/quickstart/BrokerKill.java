@@ -1,6 +1,8 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.Patience;
 import io.lograft.cli.local.LocalCluster;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.IntPredicate;
 
@@ -12,7 +14,7 @@ final class BrokerKill implements Callable<Long> {
     /** Each question takes CPU time from the brokers that are taking over. */
     private static final long POLL_MS = 20;
 
-    private static final long TIMEOUT_MS = 60_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final LocalCluster cluster;
     private final int brokerId;
@@ -32,19 +34,12 @@ final class BrokerKill implements Callable<Long> {
     /** Returns how many milliseconds after the kill every partition had a leader again. */
     @Override
     public Long call() throws Exception {
-        long start = System.nanoTime();
+        Patience patience = new Patience(TIMEOUT);
         cluster.kill(brokerId);
-        while (leadsSomething.test(brokerId)) {
-            if (sinceMs(start) > TIMEOUT_MS) {
-                throw new IllegalStateException(
-                        "after " + TIMEOUT_MS / 1000 + " s there are partitions without a leader");
-            }
-            Thread.sleep(POLL_MS);
+        if (!patience.until(() -> !leadsSomething.test(brokerId), POLL_MS)) {
+            throw new IllegalStateException(
+                    "after " + TIMEOUT.toSeconds() + " s there are partitions without a leader");
         }
-        return sinceMs(start);
-    }
-
-    private static long sinceMs(long startNs) {
-        return (System.nanoTime() - startNs) / 1_000_000;
+        return patience.waited().toMillis();
     }
 }

@@ -1,5 +1,6 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.Patience;
 import io.lograft.cli.Progress;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
@@ -161,12 +162,7 @@ final class LineGroup implements AutoCloseable {
 
     /** Waits until every line was read; returns how many were not, in the end. */
     int finish() throws Exception {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        int missing = missing();
-        while (missing > 0 && System.nanoTime() < deadlineNs) {
-            Thread.sleep(LOOK_EVERY_MS);
-            missing = missing();
-        }
+        int missing = new Patience(TIMEOUT).until(() -> missing() == 0, LOOK_EVERY_MS) ? 0 : missing();
         isEnding = true;
         here.get();
         return missing;
@@ -179,15 +175,14 @@ final class LineGroup implements AutoCloseable {
     }
 
     private void await(BooleanSupplier condition, String what) throws Exception {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        Patience patience = new Patience(TIMEOUT);
         while (!condition.getAsBoolean()) {
             if (here.isDone()) {
                 here.get();
             }
-            if (System.nanoTime() > deadlineNs) {
+            if (!patience.pause(LOOK_EVERY_MS)) {
                 throw new IllegalStateException("not within " + TIMEOUT.toSeconds() + " s: " + what);
             }
-            Thread.sleep(LOOK_EVERY_MS);
         }
     }
 

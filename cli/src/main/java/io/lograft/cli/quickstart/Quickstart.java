@@ -1,5 +1,6 @@
 package io.lograft.cli.quickstart;
 
+import io.lograft.cli.Patience;
 import io.lograft.cli.Progress;
 import io.lograft.cli.local.LocalCluster;
 import io.lograft.client.Lograft;
@@ -128,16 +129,16 @@ final class Quickstart {
     /** Starts the killed broker, and waits until it is in sync everywhere. */
     private long rejoin(Lograft client, String topic, int victim) throws Exception {
         notes.println("Starting broker " + victim + " again …");
-        long start = System.nanoTime();
+        Patience patience = new Patience(TIMEOUT);
         cluster.restart(victim, TIMEOUT);
-        while (describe(client, topic).partitions().stream().anyMatch(TopicDescription.Partition::isUnderReplicated)) {
-            if (sinceMs(start) > TIMEOUT.toMillis()) {
-                throw new IllegalStateException(
-                        "broker " + victim + " is not in sync again after " + TIMEOUT.toSeconds() + " s");
-            }
-            Thread.sleep(POLL_MS);
+        if (!patience.until(
+                () -> describe(client, topic).partitions().stream()
+                        .noneMatch(TopicDescription.Partition::isUnderReplicated),
+                POLL_MS)) {
+            throw new IllegalStateException(
+                    "broker " + victim + " is not in sync again after " + TIMEOUT.toSeconds() + " s");
         }
-        return sinceMs(start);
+        return patience.waited().toMillis();
     }
 
     private static boolean leadsSomething(Lograft observer, String topic, int brokerId) {

@@ -22,6 +22,7 @@ final class MoveProgress implements AutoCloseable {
     private final String task;
     private final PrintStream err;
     private Progress progress;
+    private final Patience patience = Patience.unlimited();
     private long pauseMs = PAUSE_MS_MIN;
     private int partitions;
     private long bytes;
@@ -53,7 +54,7 @@ final class MoveProgress implements AutoCloseable {
                     bytesLeft,
                     obstacle(left, cluster));
         }
-        Thread.sleep(pauseMs);
+        patience.pause(pauseMs);
         pauseMs = Math.min(PAUSE_MS_MAX, pauseMs + pauseMs / 4);
     }
 

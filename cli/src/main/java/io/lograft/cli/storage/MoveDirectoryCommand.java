@@ -7,6 +7,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.storage.LogDirectories;
 import io.lograft.model.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  lograft partition move-dir orders:3 --broker 1 --to /disk2/log"})
 final class MoveDirectoryCommand implements Callable<Integer> {
     private static final long POLL_MS = 300;
-    private static final long TELL_MS = 2_000;
+    private static final Duration TELL_EVERY = Duration.ofSeconds(2);
 
     @Parameters(paramLabel = "TOPIC", index = "0", description = "Name of the topic.")
     private String topic;
@@ -72,7 +73,8 @@ final class MoveDirectoryCommand implements Callable<Integer> {
     }
 
     private LogDirectories.Move await(CliContext context, Lograft cluster) throws InterruptedException {
-        long told = System.nanoTime();
+        Patience patience = Patience.unlimited();
+        Patience silence = new Patience(TELL_EVERY);
         while (true) {
             LogDirectories directories =
                     Patience.throughOutage(() -> cluster.admin().describeLogDirectories(broker));
@@ -87,11 +89,11 @@ final class MoveDirectoryCommand implements Callable<Integer> {
             if (last.state().equals("done") || last.state().equals("failed")) {
                 return last;
             }
-            if (System.nanoTime() - told > TELL_MS * 1_000_000) {
-                told = System.nanoTime();
+            if (silence.isOver()) {
+                silence.renew();
                 context.err().println(last.state() + ", " + last.copiedBytes() + " of " + last.totalBytes() + " bytes");
             }
-            Thread.sleep(POLL_MS);
+            patience.pause(POLL_MS);
         }
     }
 }
