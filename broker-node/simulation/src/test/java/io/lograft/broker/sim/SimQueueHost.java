@@ -52,7 +52,7 @@ final class SimQueueHost {
         // The simulator has no share groups, so each broker confirms the queue's name.
         QueueNames names = new QueueNames(
                 queue -> new Destination.Found(process.brokerId()),
-                queue -> CompletableFuture.completedFuture(QueueNames.Existence.CONFIRMED));
+                queue -> CompletableFuture.completedFuture(Optional.empty()));
         queues = QueueLeaders.attach(
                 new QueueLeaders.Cluster(
                         process.brokerId(),

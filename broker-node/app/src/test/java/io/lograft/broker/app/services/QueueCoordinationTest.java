@@ -14,7 +14,6 @@ import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.WorkerKind;
 import io.lograft.broker.queue.runtime.QueueLeaders;
-import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.queue.service.QueueWorker;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -26,6 +25,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -142,7 +142,7 @@ final class QueueCoordinationTest {
     @Test
     void noStateArisesUnderANameThatIsNoQueue() {
         cluster.queueCoordinator = storeBroker;
-        cluster.queueExistence = new QueueNames.Existence(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "a consumer group");
+        cluster.queueAbsence = Optional.of(new Failure(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "a consumer group"));
         produce("a");
 
         assertThat(cluster.await(fetch(worker("one"))))
@@ -153,7 +153,7 @@ final class QueueCoordinationTest {
                 .isEqualTo(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
         assertThat(cluster.await(elsewhere().topics(QUEUE)).topics()).isEmpty();
 
-        cluster.queueExistence = QueueNames.Existence.CONFIRMED;
+        cluster.queueAbsence = Optional.empty();
         cluster.pass(1_000);
         assertThat(take(worker("one")).first()).isZero();
     }
@@ -163,7 +163,7 @@ final class QueueCoordinationTest {
         produce("a");
         take(worker("one"));
 
-        cluster.queueExistence = new QueueNames.Existence(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no leader");
+        cluster.queueAbsence = Optional.of(new Failure(ErrorCode.COORDINATOR_NOT_AVAILABLE, "no leader"));
         cluster.restartAll();
 
         assertThat(take(worker("two")).first()).isZero();

@@ -62,6 +62,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
@@ -103,7 +104,7 @@ final class TransactionalCluster implements Clock {
     /** The broker that is asked whether a queue exists. If it is null, each broker answers that itself. */
     BrokerId queueCoordinator;
 
-    QueueNames.Existence queueExistence = QueueNames.Existence.CONFIRMED;
+    Optional<Failure> queueAbsence = Optional.empty();
 
     private final EventLoop loop = EventLoop.withoutThread("all", this, () -> this.hasWork = true);
     private final EventLoopGroup loops = new OneLoop().loops("all", 1, this);
@@ -211,7 +212,7 @@ final class TransactionalCluster implements Clock {
                         topic(InternalTopic.QUEUES),
                         new QueueNames(
                                 queue -> new Destination.Found(queueCoordinator == null ? self : queueCoordinator),
-                                queue -> CompletableFuture.completedFuture(queueExistence)),
+                                queue -> CompletableFuture.completedFuture(queueAbsence)),
                         (queue, added) -> deadLetterTopics().topicAdded(queue, added)),
                 new QueueLeaders.Local(
                         new ProduceIntake.Environment(registry, facts, loops),

@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.model.Failure;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueHead;
@@ -104,7 +105,7 @@ final class LeaderCommands {
         }
     }
 
-    private void refused(LeaderTerm.Refusal why) {
+    private void refused(Failure why) {
         answer.accept(
                 why.code() == ErrorCode.NONE
                         ? QueueReport.of(QueueStatus.NOT_STARTED)

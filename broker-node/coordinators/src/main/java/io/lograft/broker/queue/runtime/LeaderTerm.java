@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.model.Failure;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
@@ -34,10 +35,9 @@ final class LeaderTerm {
     /** A smaller state stays loaded without workers, so that its metrics show the records that come. */
     private static final int UNLOAD_RECORDS_MIN = 1_000;
 
-    /** Why the partition cannot be served. */
-    record Refusal(ErrorCode code, String message) {}
+    
 
-    private record Deferred(Consumer<QueuePartitionRuntime> work, Consumer<Refusal> refused) {}
+    private record Deferred(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {}
 
     final QueueContext context;
     final String queue;
@@ -56,7 +56,7 @@ final class LeaderTerm {
     private QueuePartitionRuntime loaded;
 
     /** Null unless it has failed or ended. */
-    private Refusal refusal;
+    private Failure refusal;
 
     /** Null unless it was unloaded. */
     private UnloadedStatus unloaded;
@@ -93,12 +93,12 @@ final class LeaderTerm {
         return Optional.ofNullable(loaded);
     }
 
-    Optional<Refusal> refusal() {
+    Optional<Failure> refusal() {
         return Optional.ofNullable(refusal);
     }
 
     /** After {@link #use}. The refusal has the code NONE if the queue has not started here. */
-    void whenLoaded(Consumer<QueuePartitionRuntime> work, Consumer<Refusal> refused) {
+    void whenLoaded(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {
         if (loaded != null) {
             work.accept(loaded);
         } else if (refusal != null) {
@@ -143,7 +143,7 @@ final class LeaderTerm {
     }
 
     private void refuse(ErrorCode code, String message) {
-        refusal = new Refusal(code, this + ": " + message);
+        refusal = new Failure(code, this + ": " + message);
         takeDeferred().forEach(call -> call.refused().accept(refusal));
         wake.run();
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.model.Failure;
 import io.lograft.broker.queue.ChosenLetters;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LetterProgress;
@@ -62,7 +63,7 @@ record LetterOffer(AskAboutQueueRequest request, CompletableFuture<AskAboutQueue
     }
 
     /** A queue that has not started on the partition has finished none of its records, so it skips the letters. */
-    private void refused(LeaderTerm.Refusal why) {
+    private void refused(Failure why) {
         answer.complete(
                 why.code() == ErrorCode.NONE
                         ? AskAboutQueueResponse.getDefaultInstance()

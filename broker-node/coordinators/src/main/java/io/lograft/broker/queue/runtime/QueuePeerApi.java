@@ -73,9 +73,7 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
             return queueNames
                     .check()
                     .apply(request.getQueue())
-                    .thenApply(found -> found.error() == ErrorCode.NONE
-                            ? AskAboutQueueResponse.getDefaultInstance()
-                            : QueueMessages.refusal(found.error(), found.message()));
+                    .thenApply(absence -> absence.map(why -> QueueMessages.refusal(why.code(), why.message())).orElseGet(AskAboutQueueResponse::getDefaultInstance));
         } else if (request.hasReminder()) {
             QueueScheduler.execute(
                     context, request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));

@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.model.Failure;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
@@ -79,7 +80,7 @@ final class QueueScheduler {
     }
 
     /** The partition, if this broker leads it; otherwise tells why not. */
-    Optional<LeaderTerm> find(PartitionId id, Consumer<LeaderTerm.Refusal> refused) {
+    Optional<LeaderTerm> find(PartitionId id, Consumer<Failure> refused) {
         LeaderTerm known = partitions.get(id);
         if (known != null && !known.isOver()) {
             return Optional.of(known);
@@ -90,7 +91,7 @@ final class QueueScheduler {
         if (view == null || !view.isLeader()) {
             Leaderships.Absence absence =
                     context.local().intakes().leaderships().absence(id);
-            refused.accept(new LeaderTerm.Refusal(absence.code(), absence.message()));
+            refused.accept(new Failure(absence.code(), absence.message()));
             return Optional.empty();
         }
         LeaderTerm made = new LeaderTerm(context, name, replica, view.leaderEpoch(), this::wake);
@@ -103,7 +104,7 @@ final class QueueScheduler {
             PartitionId id,
             boolean starts,
             BiConsumer<QueuePartitionRuntime, QueueTime> work,
-            Consumer<LeaderTerm.Refusal> refused) {
+            Consumer<Failure> refused) {
         find(id, refused).ifPresent(partition -> {
             partition.use(starts, time());
             partition.whenLoaded(

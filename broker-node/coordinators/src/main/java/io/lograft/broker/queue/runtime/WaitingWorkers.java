@@ -1,5 +1,6 @@
 package io.lograft.broker.queue.runtime;
 
+import io.lograft.model.Failure;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Allowance;
@@ -164,13 +165,13 @@ final class WaitingWorkers {
 
     /** Null if the partition gives no records now; a refusal is added to the answer. */
     private QueuePartitionRuntime serving(PartitionId id, QueueTime time, List<Acquired> answer) {
-        Consumer<LeaderTerm.Refusal> refuse = why -> answer.add(Acquired.refused(id, why.code(), why.message()));
+        Consumer<Failure> refuse = why -> answer.add(Acquired.refused(id, why.code(), why.message()));
         LeaderTerm term = queue.find(id, refuse).orElse(null);
         if (term == null) {
             return null;
         }
         if (term.partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())) {
-            refuse.accept(new LeaderTerm.Refusal(
+            refuse.accept(new Failure(
                     ErrorCode.INVALID_REQUEST, term + ": a queue cannot read its own dead letters"));
             return null;
         }

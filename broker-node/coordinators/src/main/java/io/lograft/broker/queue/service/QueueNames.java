@@ -4,7 +4,8 @@ import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
 import io.lograft.broker.group.service.GroupCoordination;
 import io.lograft.broker.transport.Destination;
-import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -13,25 +14,21 @@ import java.util.function.Function;
  * threads.
  *
  * @param coordinator finds the broker to ask
- * @param check answers at that broker, and never exceptionally
+ * @param check answers at that broker, and never exceptionally. It finds no failure for a queue, UNKNOWN_GROUP for a free
+ *     name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group
  */
 public record QueueNames(
-        Function<String, Destination> coordinator, Function<String, CompletableFuture<Existence>> check) {
-
-    /** The error is NONE for a queue, UNKNOWN_GROUP for a free name, and INCONSISTENT_GROUP_PROTOCOL for a consumer group. */
-    public record Existence(ErrorCode error, String message) {
-        public static final Existence CONFIRMED = new Existence(ErrorCode.NONE, "");
-    }
+        Function<String, Destination> coordinator, Function<String, CompletableFuture<Optional<Failure>>> check) {
 
     /** {@code offsets} is the topic whose leaders coordinate the groups. */
     public static QueueNames of(GroupCoordination groups, CoordinatorTopic offsets) {
         return new QueueNames(
-                offsets::locate, queue -> ShareGroups.describe(groups, queue).thenApply(QueueNames::existence));
+                offsets::locate, queue -> ShareGroups.describe(groups, queue).thenApply(QueueNames::absence));
     }
 
-    private static Existence existence(GroupReply reply) {
+    private static Optional<Failure> absence(GroupReply reply) {
         return reply instanceof GroupReply.Refused refused
-                ? new Existence(refused.code(), refused.message())
-                : Existence.CONFIRMED;
+                ? Optional.of(new Failure(refused.code(), refused.message()))
+                : Optional.empty();
     }
 }
