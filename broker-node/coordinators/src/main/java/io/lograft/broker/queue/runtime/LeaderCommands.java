@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.model.Failure;
 import com.google.protobuf.ByteString;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueHead;
@@ -10,6 +9,7 @@ import io.lograft.broker.queue.QueueTime;
 import io.lograft.broker.queue.service.DeadLetterRules;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.QueueReset;

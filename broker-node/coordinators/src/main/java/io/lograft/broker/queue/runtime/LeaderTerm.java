@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.model.Failure;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
@@ -8,6 +7,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.QueueTopicEnrolment;
 import io.lograft.proto.v1.QueueTopicValue;
@@ -34,8 +34,6 @@ final class LeaderTerm {
 
     /** A smaller state stays loaded without workers, so that its metrics show the records that come. */
     private static final int UNLOAD_RECORDS_MIN = 1_000;
-
-    
 
     private record Deferred(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {}
 

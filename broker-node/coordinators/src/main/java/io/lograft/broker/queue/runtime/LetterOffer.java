@@ -1,12 +1,12 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.model.Failure;
 import io.lograft.broker.queue.ChosenLetters;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.LetterProgress;
 import io.lograft.broker.queue.LettersTaken;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.AskAboutQueueRequest;
 import io.lograft.proto.v1.AskAboutQueueResponse;

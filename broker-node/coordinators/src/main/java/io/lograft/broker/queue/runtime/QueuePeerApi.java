@@ -73,7 +73,8 @@ final class QueuePeerApi extends QueuePeerServiceGrpc.QueuePeerServiceImplBase {
             return queueNames
                     .check()
                     .apply(request.getQueue())
-                    .thenApply(absence -> absence.map(why -> QueueMessages.refusal(why.code(), why.message())).orElseGet(AskAboutQueueResponse::getDefaultInstance));
+                    .thenApply(absence -> absence.map(why -> QueueMessages.refusal(why.code(), why.message()))
+                            .orElseGet(AskAboutQueueResponse::getDefaultInstance));
         } else if (request.hasReminder()) {
             QueueScheduler.execute(
                     context, request.getQueue(), queue -> queue.remind(QueueMessages.partition(request)));

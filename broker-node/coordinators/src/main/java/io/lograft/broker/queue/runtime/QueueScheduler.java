@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.model.Failure;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePolicy;
 import io.lograft.broker.queue.QueueTime;
@@ -9,6 +8,7 @@ import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.service.Leaderships;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.List;

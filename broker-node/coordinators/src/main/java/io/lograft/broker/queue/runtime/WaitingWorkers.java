@@ -1,6 +1,5 @@
 package io.lograft.broker.queue.runtime;
 
-import io.lograft.model.Failure;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Allowance;
@@ -9,6 +8,7 @@ import io.lograft.broker.queue.Demand;
 import io.lograft.broker.queue.Grant;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -171,8 +171,7 @@ final class WaitingWorkers {
             return null;
         }
         if (term.partition.topicPartition().topic().equals(queue.policy().deadLetterTopic())) {
-            refuse.accept(new Failure(
-                    ErrorCode.INVALID_REQUEST, term + ": a queue cannot read its own dead letters"));
+            refuse.accept(new Failure(ErrorCode.INVALID_REQUEST, term + ": a queue cannot read its own dead letters"));
             return null;
         }
         term.use(true, time);
