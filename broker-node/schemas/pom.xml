@@ -9,10 +9,10 @@
   </parent>
   <artifactId>lograft-broker-schemas</artifactId>
   <name>Lograft broker: schemas</name>
-  <description>Avro, Protobuf and JSON Schema.</description>
+  <description>The schema registry, with Avro, Protobuf and JSON Schema.</description>
 
   <dependencies>
-    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-coordinators</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
     <dependency><groupId>com.squareup.wire</groupId><artifactId>wire-schema-jvm</artifactId></dependency>

@@ -139,7 +139,7 @@ export const acls = accessPage(
         choice("Permission", "permission", {}, { allow: "allow", deny: "deny" }),
         choice("Operation", "operation", {}, Object.fromEntries(OPERATIONS.map((word) => [word, word]))),
       ),
-      field("Resource", "resource", {}, "text", "topic:orders, group:shop-*, transactional-id:NAME or cluster"),
+      field("Resource", "resource", {}, "text", "topic:orders, group:shop-*, subject:NAME, transactional-id:NAME or cluster"),
       field("Only from this IP address", "host", {}, "text", "any"),
     ],
     run: change("create-acl", {}, "The ACL is created."),

@@ -94,6 +94,11 @@ public final class Admin implements QueueTopics {
         return new MirrorAdmin(calls);
     }
 
+    /** The schema registry. */
+    public SchemaAdmin schemas() {
+        return new SchemaAdmin(calls);
+    }
+
     /** Brings deleted topics and lost clusters back from remote storage. */
     public RestoreAdmin restores() {
         return new RestoreAdmin(calls);

@@ -60,6 +60,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     private List<String> settings = List.of();
     private boolean hasSpareDirectory;
     private boolean speaksKafka;
+    private boolean hasRegistry;
     private OptionalInt openFilesMax = OptionalInt.empty();
     private int firstId = 1;
     private Optional<Path> javaHome = Optional.empty();
@@ -157,6 +158,17 @@ public final class ClusterProcesses implements AfterEachCallback {
     public ClusterProcesses withKafka() {
         speaksKafka = true;
         return this;
+    }
+
+    /** Gives each broker a port for the schema registry, unless it runs a released version. */
+    public ClusterProcesses withRegistry() {
+        hasRegistry = true;
+        return this;
+    }
+
+    /** Without a scheme, as the port takes plaintext and TLS alike. */
+    public String registryAddress(int id) {
+        return host(id) + ":" + (grpcPort(id) + 4);
     }
 
     /** Brokers that start from now on run on this Java, not on that of the tests. */
@@ -321,9 +333,11 @@ public final class ClusterProcesses implements AfterEachCallback {
         String listeners = schemes.stream()
                 .map(scheme -> scheme + "://" + host(id) + ":" + (grpcPort(id) + schemes.indexOf(scheme)))
                 .collect(Collectors.joining(","));
+        boolean servesSchemas =
+                hasRegistry && classOptions.getOrDefault(id, todaysBroker()).equals(todaysBroker());
         Stream<String> own = Stream.of(
                 "broker.id=" + id,
-                "listeners=" + listeners,
+                "listeners=" + listeners + (servesSchemas ? ",registry://" + registryAddress(id) : ""),
                 "metadata.voters=" + voters,
                 "metadata.dir=" + metadataDirectory(id),
                 "log.dirs=" + logDirectory(id) + (hasSpareDirectory ? "," + spareDirectory(directory, id) : ""));

@@ -58,8 +58,8 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
 
     private static Running start(int count) {
         try {
-            Running started =
-                    new Running(new ClusterProcesses(count).withKafka(), Files.createTempDirectory("lograft"));
+            Running started = new Running(
+                    new ClusterProcesses(count).withKafka().withRegistry(), Files.createTempDirectory("lograft"));
             try {
                 started.brokers().start(started.directory());
             } catch (IOException | RuntimeException | AssertionError failure) {

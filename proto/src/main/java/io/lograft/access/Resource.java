@@ -11,7 +11,9 @@ public record Resource(Type type, String name) {
         GROUP,
         CLUSTER,
         /** The id of a transactional producer, or the name of a named one. */
-        TRANSACTIONAL_ID;
+        TRANSACTIONAL_ID,
+        /** A subject of the schema registry. Kafka has no such type. */
+        SUBJECT;
 
         /** Throws IllegalArgumentException, with all words, for an unknown one. */
         public static Type parse(String word) {
@@ -29,6 +31,10 @@ public record Resource(Type type, String name) {
 
     public static Resource transactionalId(String name) {
         return new Resource(Type.TRANSACTIONAL_ID, name);
+    }
+
+    public static Resource subject(String name) {
+        return new Resource(Type.SUBJECT, name);
     }
 
     /** Reads {@code TYPE:NAME}, {@code cluster}, or the name of a topic; throws IllegalArgumentException. */

@@ -77,6 +77,7 @@ public enum ErrorCode {
     CLUSTER_AUTHORIZATION_FAILED(123, Action.GIVE_UP),
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED(124, Action.GIVE_UP),
     SECURITY_DISABLED(125, Action.GIVE_UP),
+    SUBJECT_AUTHORIZATION_FAILED(126, Action.GIVE_UP),
     INVALID_TRANSACTION_STATE(130, Action.GIVE_UP),
     TRANSACTION_ABORTED(131, Action.GIVE_UP),
     UNKNOWN_TRANSACTIONAL_ID(132, Action.GIVE_UP),
@@ -90,7 +91,11 @@ public enum ErrorCode {
     LEASE_LOST(150, Action.GIVE_UP),
 
     REMOTE_STORAGE_UNAVAILABLE(160, Action.RETRY),
-    RESTORE_FAILED(161, Action.GIVE_UP);
+    RESTORE_FAILED(161, Action.GIVE_UP),
+
+    UNKNOWN_SCHEMA(180, Action.GIVE_UP),
+    INVALID_SCHEMA(181, Action.GIVE_UP),
+    INCOMPATIBLE_SCHEMA(182, Action.GIVE_UP);
 
     /** How the receiver of a code reacts. */
     public enum Action {
@@ -133,7 +138,8 @@ public enum ErrorCode {
                     TOPIC_AUTHORIZATION_FAILED,
                     GROUP_AUTHORIZATION_FAILED,
                     CLUSTER_AUTHORIZATION_FAILED,
-                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> true;
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    SUBJECT_AUTHORIZATION_FAILED -> true;
             default -> false;
         };
     }

@@ -20,7 +20,8 @@ import java.util.Optional;
 public enum InternalTopic {
     OFFSETS("__consumer_offsets", 1, "consumer groups", "group"),
     TRANSACTIONS("__transaction_state", 5, "transactions", "transactional id"),
-    QUEUES("__share_group_state", 5, "queues", "queue");
+    QUEUES("__share_group_state", 5, "queues", "queue"),
+    SCHEMAS("__schemas", 6, "schemas", "schema");
 
     private final String topicName;
     private final int sinceMetadataVersion;

@@ -110,7 +110,8 @@ public final class GrpcErrors {
             case TOPIC_AUTHORIZATION_FAILED,
                     GROUP_AUTHORIZATION_FAILED,
                     CLUSTER_AUTHORIZATION_FAILED,
-                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> Code.PERMISSION_DENIED;
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    SUBJECT_AUTHORIZATION_FAILED -> Code.PERMISSION_DENIED;
             case INVALID_REQUEST,
                     INVALID_TOPIC_NAME,
                     INVALID_PARTITION_COUNT,
@@ -123,10 +124,11 @@ public final class GrpcErrors {
                     INCONSISTENT_GROUP_PROTOCOL,
                     INVALID_SESSION_TIMEOUT,
                     INVALID_TRANSACTION_TIMEOUT,
+                    INVALID_SCHEMA,
                     INVALID_GROUP_ID -> Code.INVALID_ARGUMENT;
-            case UNKNOWN_MIRROR -> Code.NOT_FOUND;
+            case UNKNOWN_MIRROR, UNKNOWN_SCHEMA -> Code.NOT_FOUND;
             case MIRROR_ALREADY_EXISTS -> Code.ALREADY_EXISTS;
-            case TOPIC_READ_ONLY, MIRROR_SOURCE_FAILED, RESTORE_FAILED -> Code.FAILED_PRECONDITION;
+            case TOPIC_READ_ONLY, MIRROR_SOURCE_FAILED, RESTORE_FAILED, INCOMPATIBLE_SCHEMA -> Code.FAILED_PRECONDITION;
             case UNSUPPORTED_VERSION -> Code.UNIMPLEMENTED;
             case BUSY, DISK_FULL -> Code.RESOURCE_EXHAUSTED;
             case REQUEST_TIMED_OUT -> Code.DEADLINE_EXCEEDED;

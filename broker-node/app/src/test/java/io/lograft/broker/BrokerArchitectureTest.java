@@ -68,6 +68,19 @@ final class BrokerArchitectureTest {
             .should()
             .onlyDependOnClassesThat(VALUES.or(JavaClass.Predicates.resideInAnyPackage(PURE)));
 
+    /** It compares schemas, and reads their metadata, which are JSON. */
+    @ArchTest
+    static final ArchRule THE_REGISTRY_DECIDES_PURELY = classes()
+            .that()
+            .resideInAPackage(ROOT + "schema.registry")
+            .should()
+            .onlyDependOnClassesThat(VALUES.or(JavaClass.Predicates.resideInAnyPackage(
+                    ROOT + "schema.registry",
+                    ROOT + "schema.format",
+                    "org.pcollections",
+                    "com.google.gson",
+                    "java.security")));
+
     @ArchTest
     static final ArchRule THE_CONTROLLER_DECIDES_PURELY = classes()
             .that(CORES_OF_THE_CONTROLLER)

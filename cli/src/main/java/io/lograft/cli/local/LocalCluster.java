@@ -18,12 +18,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -174,6 +176,19 @@ public final class LocalCluster {
             }
         }
         return addresses.isEmpty() ? Optional.empty() : Optional.of(String.join(",", addresses));
+    }
+
+    /** The URLs of the brokers' schema registry, for {@code schema.registry.url}; empty for none. */
+    public Optional<String> registryUrls() throws IOException {
+        List<String> urls = new ArrayList<>();
+        for (int id : layout.brokerIds()) {
+            Optional<String> address = layout.registryAddress(id);
+            if (address.isPresent()
+                    && AddedSettings.read(layout.configFile(id)).contains("registry://" + address.get())) {
+                urls.add((layout.security().exists() ? "https://" : "http://") + address.get());
+            }
+        }
+        return urls.isEmpty() ? Optional.empty() : Optional.of(String.join(",", urls));
     }
 
     /**
@@ -343,15 +358,21 @@ public final class LocalCluster {
         checkPorts(brokerId);
         Files.createDirectories(layout.home(brokerId));
         // A default port that is taken does not keep a broker from starting.
-        OptionalInt kafkaPort = layout.ports().kafka(brokerId);
-        boolean speaksKafka = kafkaPort.isPresent()
-                && (layout.ports().kafkaBase() != PortLayout.USUAL || !ReadyProbe.isTaken(kafkaPort.getAsInt()));
+        Set<LocalLayout.Extra> extras = new HashSet<>();
+        if (layout.ports().kafka(brokerId).stream()
+                .anyMatch(port -> layout.ports().kafkaBase() != PortLayout.USUAL || !ReadyProbe.isTaken(port))) {
+            extras.add(LocalLayout.Extra.KAFKA);
+        }
+        if (layout.ports().registry(brokerId, layout.brokerCount()).stream()
+                .anyMatch(port -> !ReadyProbe.isTaken(port))) {
+            extras.add(LocalLayout.Extra.REGISTRY);
+        }
         Path file = layout.configFile(brokerId);
-        Files.writeString(file, layout.configText(brokerId, speaksKafka, AddedSettings.read(file)));
+        Files.writeString(file, layout.configText(brokerId, extras, AddedSettings.read(file)));
         Process process = BrokerLauncher.start(
                 List.of("-c", layout.configFile(brokerId).toString()),
                 layout.outputFile(brokerId),
-                layout.config(brokerId, speaksKafka).keySet());
+                layout.config(brokerId, extras).keySet());
         Files.writeString(
                 layout.processFile(brokerId), ProcessMark.of(process.toHandle()).text());
     }

@@ -40,6 +40,7 @@ public final class LocalCommand implements Callable<Integer> {
             long readyAfterMs,
             String bootstrap,
             Optional<String> kafkaBootstrap,
+            Optional<String> schemaRegistryUrl,
             Optional<String> security) {}
 
     private record Stopped(List<Integer> stopped) {}
@@ -122,6 +123,7 @@ public final class LocalCommand implements Callable<Integer> {
         List<Integer> started = cluster.start(TIMEOUT);
         double seconds = (System.nanoTime() - start) / 1e9;
         Optional<String> kafka = cluster.kafkaBootstrap();
+        Optional<String> registry = cluster.registryUrls();
         CliContext context = CliContext.of(spec);
         context.print(Result.of(
                 new Started(
@@ -130,6 +132,7 @@ public final class LocalCommand implements Callable<Integer> {
                         Math.round(seconds * 1000),
                         cluster.bootstrap(),
                         kafka,
+                        registry,
                         cluster.security().map(Path::toString)),
                 out -> {
                     out.println(
@@ -145,6 +148,7 @@ public final class LocalCommand implements Callable<Integer> {
                                             seconds));
                     out.println("Address: " + cluster.bootstrap());
                     kafka.ifPresent(address -> out.println("For Kafka clients: bootstrap.servers=" + address));
+                    registry.ifPresent(urls -> out.println("For serializers: schema.registry.url=" + urls));
                     if (!context.choice().isUsual(cluster.address(1))) {
                         out.println("For the next commands: export LOGRAFT_BOOTSTRAP=" + cluster.address(1));
                     }

@@ -104,23 +104,34 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
     }
 
-    /**
-     * Configuration of one broker; the keys are those of {@code config/broker.properties}.
-     *
-     * @param speaksKafka with its port for Kafka's protocol, if there is to be one
-     */
-    Map<String, String> config(int brokerId, boolean speaksKafka) {
+    /** Where clients reach a broker's schema registry; empty where they do not. */
+    Optional<String> registryAddress(int brokerId) {
+        OptionalInt port = ports.registry(brokerId, brokerCount);
+        return port.isPresent() ? Optional.of(HOST + ":" + port.getAsInt()) : Optional.empty();
+    }
+
+    /** The listeners that a broker can do without. */
+    enum Extra {
+        KAFKA,
+        REGISTRY
+    }
+
+    /** Configuration of one broker; the keys are those of {@code config/broker.properties}. */
+    Map<String, String> config(int brokerId, Set<Extra> extras) {
         Map<String, String> config = new LinkedHashMap<>();
         config.put("broker.id", Integer.toString(brokerId));
         config.put(
                 "listeners",
                 "grpc://%1$s:%2$d,raft://%1$s:%3$d,http://%1$s:%4$d"
                                 .formatted(HOST, ports.grpc(brokerId), ports.raft(brokerId), ports.http(brokerId))
-                        + (speaksKafka
-                                ? kafkaAddress(brokerId)
-                                        .map(address -> ",kafka://" + address)
-                                        .orElse("")
-                                : ""));
+                        + kafkaAddress(brokerId)
+                                .filter(address -> extras.contains(Extra.KAFKA))
+                                .map(address -> ",kafka://" + address)
+                                .orElse("")
+                        + registryAddress(brokerId)
+                                .filter(address -> extras.contains(Extra.REGISTRY))
+                                .map(address -> ",registry://" + address)
+                                .orElse(""));
         config.put("metadata.voters", voters());
         config.put("metadata.dir", home(brokerId).resolve("metadata").toString());
         config.put("log.dirs", home(brokerId).resolve("log").toString());
@@ -138,13 +149,13 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
      *
      * @param former the text of the last start, whose other lines are kept
      */
-    String configText(int brokerId, boolean speaksKafka, String former) {
+    String configText(int brokerId, Set<Extra> extras, String former) {
         List<String> ownComments = List.of(
                 "# Broker " + brokerId + " of a cluster on this machine.",
                 "# Each start rewrites these settings:",
                 "# Add your own settings here. They are kept.");
         StringBuilder text = new StringBuilder(ownComments.get(0) + "\n" + ownComments.get(1) + "\n");
-        config(brokerId, speaksKafka)
+        config(brokerId, extras)
                 .forEach((key, value) -> text.append(key)
                         .append('=')
                         .append(value.replace("\\", "\\\\"))
@@ -158,7 +169,7 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
 
     /** The keys of {@link #config}, and those that it may have had at an earlier start. */
     private Set<String> ownKeys(int brokerId) {
-        Set<String> keys = new HashSet<>(config(brokerId, false).keySet());
+        Set<String> keys = new HashSet<>(config(brokerId, Set.of()).keySet());
         keys.addAll(List.of("security.dir", "security.audit.file"));
         if (!remoteStorage().isEmpty()) {
             keys.addAll(List.of("remote.storage.endpoint", "remote.storage.region", "remote.storage.credentials"));

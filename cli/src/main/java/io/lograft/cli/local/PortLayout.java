@@ -1,10 +1,11 @@
 package io.lograft.cli.local;
 
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * The ports of a cluster on one machine: broker i takes {@code base + 10 (i - 1)} for gRPC and the two after it for
- * Raft and HTTP.
+ * Raft and HTTP, and the fourth after it for the schema registry.
  *
  * @param base the gRPC port of broker 1
  * @param kafkaBase the port of broker 1 for Kafka's protocol, the others take those after it; 0 for none, {@link
@@ -38,6 +39,14 @@ record PortLayout(int base, int kafkaBase) {
 
     int http(int brokerId) {
         return grpc(brokerId) + 2;
+    }
+
+    /** Empty if there is no such port, or if it is among those that were chosen for Kafka's protocol. */
+    OptionalInt registry(int brokerId, int brokerCount) {
+        int port = grpc(brokerId) + 4;
+        boolean isKafkas =
+                IntStream.rangeClosed(1, brokerCount).anyMatch(id -> kafka(id).orElse(0) == port);
+        return isKafkas || port > PORT_MAX ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
     /** For Kafka's protocol; empty where there is to be none. */

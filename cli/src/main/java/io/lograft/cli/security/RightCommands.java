@@ -35,7 +35,8 @@ final class RightCommands {
         @Parameters(
                 index = "2",
                 paramLabel = "RESOURCE[:NAME]",
-                description = "topic:NAME, group:NAME, transactional-id:NAME or cluster. A name may end with *.")
+                description =
+                        "topic:NAME, group:NAME, subject:NAME, transactional-id:NAME or cluster. A name may end with *.")
         private String resources;
 
         @Option(

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LocalLayoutTest {
@@ -19,12 +20,13 @@ class LocalLayoutTest {
     @Test
     void aStartKeepsTheLinesThatWereAdded() {
         String added = "# mine \\\nnum.partitions = 6\n\nlogging.level=info,\\\n  listeners=debug\n";
-        String edited = layout(3).configText(2, true, "") + added + "log.dirs : /a,\\\n  /b\n";
+        String edited =
+                layout(3).configText(2, Set.of(LocalLayout.Extra.values()), "") + added + "log.dirs : /a,\\\n  /b\n";
 
-        String next = layout(3).configText(2, false, edited.replace("\n", "\r\n"));
+        String next = layout(3).configText(2, Set.of(), edited.replace("\n", "\r\n"));
 
-        assertThat(next).isEqualTo(layout(3).configText(2, false, "") + added);
-        assertThat(layout(3).configText(2, false, next)).isEqualTo(next);
+        assertThat(next).isEqualTo(layout(3).configText(2, Set.of(), "") + added);
+        assertThat(layout(3).configText(2, Set.of(), next)).isEqualTo(next);
     }
 
     @Test
@@ -40,12 +42,13 @@ class LocalLayoutTest {
     @Test
     void theConfigurationOfABrokerIsAPropertiesFile() throws Exception {
         Properties properties = new Properties();
-        properties.load(new StringReader(layout(3).configText(2, true, "")));
+        properties.load(new StringReader(layout(3).configText(2, Set.of(LocalLayout.Extra.values()), "")));
         assertThat(properties)
                 .containsEntry("broker.id", "2")
                 .containsEntry(
                         "listeners",
-                        "grpc://127.0.0.1:7410,raft://127.0.0.1:7411,http://127.0.0.1:7412,kafka://127.0.0.1:9093")
+                        "grpc://127.0.0.1:7410,raft://127.0.0.1:7411,http://127.0.0.1:7412,kafka://127.0.0.1:9093"
+                                + ",registry://127.0.0.1:7414")
                 .containsEntry("metadata.voters", "1@127.0.0.1:7401,2@127.0.0.1:7411,3@127.0.0.1:7421")
                 .containsEntry("metadata.dir", "/data/local/broker-2/metadata")
                 .containsEntry("log.dirs", "/data/local/broker-2/log")
@@ -58,7 +61,13 @@ class LocalLayoutTest {
         assertThat(new PortLayout(7500, PortLayout.USUAL).kafka(3)).hasValue(7523);
         assertThat(new PortLayout(7500, 19_092).kafka(3)).hasValue(19_094);
         assertThat(new PortLayout(7400, 0).kafka(3)).isEmpty();
-        assertThat(layout(3).config(1, false).get("listeners")).doesNotContain("kafka");
+        assertThat(layout(3).config(1, Set.of()).get("listeners")).doesNotContain("kafka");
+    }
+
+    @Test
+    void theRegistryLeavesItsPortToKafkasProtocol() {
+        assertThat(new PortLayout(7500, PortLayout.USUAL).registry(2, 3)).hasValue(7514);
+        assertThat(new PortLayout(7500, 7503).registry(1, 3)).isEmpty();
     }
 
     @Test
@@ -151,7 +160,11 @@ class LocalLayoutTest {
     }
 
     private static int voterCount(int brokerCount) {
-        return layout(brokerCount).config(1, true).get("metadata.voters").split(",").length;
+        return layout(brokerCount)
+                .config(1, Set.of(LocalLayout.Extra.values()))
+                .get("metadata.voters")
+                .split(",")
+                .length;
     }
 
     private static LocalLayout layout(int brokerCount) {

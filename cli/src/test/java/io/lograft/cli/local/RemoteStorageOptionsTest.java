@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,7 @@ final class RemoteStorageOptionsTest {
     }
 
     private Map<String, String> brokerConfig() {
-        return new LocalLayout(directory, new PortLayout(7400, 0), 1).config(1, false);
+        return new LocalLayout(directory, new PortLayout(7400, 0), 1).config(1, Set.of());
     }
 
     @Test

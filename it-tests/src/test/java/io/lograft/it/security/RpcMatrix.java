@@ -117,6 +117,13 @@ abstract class RpcMatrix {
             DescribeStorage | describe cluster
             CheckStorage VerifyStorage | alter cluster
             ProbeStorage | brokers
+            RegisterSchema | write subject:s | subject: "s"
+            FindSchema | describe subject:s | subject: "s" version: 1
+            ListSchemas CheckSchema DescribeSchemaConfig | describe subject:s | subject: "s"
+            AlterSchemaConfig | alter-configs subject:s | config { subject: "s" }
+            DeleteSchema | delete subject:s | subject: "s"
+            ImportSchemas | alter cluster
+            ReadSchemaLog AwaitSchemaTurn AppendSchemaLog | brokers
             RestoreTopic | alter cluster
             RestoreCluster | alter cluster, alter-configs cluster
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }

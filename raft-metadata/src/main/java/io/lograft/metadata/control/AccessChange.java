@@ -1,12 +1,15 @@
 package io.lograft.metadata.control;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
+import io.lograft.access.Resource;
 import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,6 +35,12 @@ final class AccessChange {
         for (AccessEntry entry : command.put()) {
             if (entry instanceof StoredPassword password && !password.isComplete()) {
                 return Decision.refused(ErrorCode.INVALID_REQUEST, "the " + password + " lacks a valid salt or key");
+            }
+            if (entry instanceof AccessRule rule
+                    && rule.resource().type() == Resource.Type.SUBJECT
+                    && !InternalTopic.SCHEMAS.isReservedIn(image.metadataVersion())) {
+                return Decision.refused(
+                        ErrorCode.UNSUPPORTED_VERSION, "ACLs on " + InternalTopic.SCHEMAS.refusalBeforeUpgrade());
             }
             if (entry.equals(present.get(entry.key()))) {
                 records.remove(entry.key());

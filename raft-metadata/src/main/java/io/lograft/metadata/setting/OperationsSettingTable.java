@@ -4,6 +4,7 @@ import static io.lograft.metadata.setting.AllowedValues.flag;
 import static io.lograft.metadata.setting.AllowedValues.list;
 import static io.lograft.metadata.setting.AllowedValues.matching;
 import static io.lograft.metadata.setting.AllowedValues.text;
+import static io.lograft.metadata.setting.NumberRange.ints;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
 
@@ -44,6 +45,12 @@ public final class OperationsSettingTable {
             .byDefault(true)
             .described("If true, the HTTP listener serves the console. Without security, the console shows records to"
                     + " all who can reach it.");
+
+    public static final Setting<Integer> SCHEMAS_REPLICATION = ROWS.broker(
+                    "schemas.topic.replication.factor", ints(1, 15))
+            .byDefault(3)
+            .described("The number of replicas of __schemas, the topic that stores the built-in schema registry. It"
+                    + " gets fewer if the cluster has fewer brokers.");
 
     public static final Setting<String> SCHEMA_REGISTRY_URL = ROWS.broker(
                     "schema.registry.url", list("http://… or https://…, several with commas"))

@@ -106,6 +106,7 @@ public final class BrokerNode implements AutoCloseable {
     private final KafkaEndpoints kafka;
     private final NodeInsight insight;
     private final NodeMirrors mirrors;
+    private final NodeRegistry schemas;
     private final ConsoleHandler console;
 
     /**
@@ -123,6 +124,7 @@ public final class BrokerNode implements AutoCloseable {
                             node.insight.scrape(detail) + node.mirrors.runtime().metrics(),
                     node.console::addTo);
             node.security.start(node.metrics);
+            node.schemas.start(node.metadataLoop, node.metrics);
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             VoterPorts.checkRaftListener(node.config);
@@ -201,6 +203,7 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("queue", LOOPS, member.clocks()));
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
+        schemas = new NodeRegistry(serviceParts, sharedServices, security, fatal);
         NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads);
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
                 .service(sharedServices.state(), sharedServices.replicas(), restores.startBackups(metrics), fatal);
@@ -230,6 +233,8 @@ public final class BrokerNode implements AutoCloseable {
                                 logService,
                                 insight.service(),
                                 mirrors.service(),
+                                schemas.clientService(),
+                                schemas.brokerService(),
                                 storageService,
                                 restores.service(),
                                 insight.diagnostics(),
@@ -405,6 +410,7 @@ public final class BrokerNode implements AutoCloseable {
         compactor.close();
         kafka.close();
         console.close();
+        schemas.close();
         endpoints.close();
         insight.close();
         controller.close();

@@ -11,7 +11,8 @@ final class BuiltInRoles {
 
     private static final String ADMIN = "Role:admin";
     private static final String VIEWER = "Role:viewer";
-    private static final List<String> EVERYTHING = List.of("cluster", "topic:*", "group:*", "transactional-id:*");
+    private static final List<String> EVERYTHING =
+            List.of("cluster", "topic:*", "group:*", "transactional-id:*", "subject:*");
 
     static final List<AccessRule> RULES = Stream.of(
                     onEverything(ADMIN, Operation.ALL),

@@ -223,6 +223,7 @@ public final class Gatekeeper {
             case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
             case CLUSTER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
             case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+            case SUBJECT -> ErrorCode.SUBJECT_AUTHORIZATION_FAILED;
         };
         return new Failure(
                 code,

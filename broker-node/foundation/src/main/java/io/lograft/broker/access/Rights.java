@@ -129,9 +129,17 @@ public final class Rights {
         }
         return new Verdict(
                 Ground.RULES,
-                rulesAbout(resource)
+                Stream.concat(rulesAbout(resource), topicOf(resource).stream().flatMap(this::rulesAbout))
                         .filter(rule -> isFor(rule, who) && isFrom(rule, who) && covers(rule, operation))
                         .max(Comparator.comparing(AccessRule::isDeny)));
+    }
+
+    /** The rules about a topic also count for its subjects, TOPIC-key and TOPIC-value. */
+    private static Optional<Resource> topicOf(Resource resource) {
+        String name = resource.name();
+        return resource.type() == Resource.Type.SUBJECT && (name.endsWith("-key") || name.endsWith("-value"))
+                ? Optional.of(Resource.topic(name.substring(0, name.lastIndexOf('-'))))
+                : Optional.empty();
     }
 
     Stream<AccessRule> rulesAbout(Resource resource) {

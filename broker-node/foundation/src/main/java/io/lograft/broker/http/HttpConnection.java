@@ -74,7 +74,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<Arrival> {
     /** Adds the handlers to a new connection, on its loop. */
     static void serve(Channel channel, Routes routes, Executor threads) {
         HttpConnection connection = new HttpConnection(channel, routes, threads);
-        channel.pipeline().addLast(new HttpResponseEncoder(), new WebRequestDecoder(), connection);
+        channel.pipeline().addLast(new HttpResponseEncoder(), new WebRequestDecoder(routes.bodies()), connection);
         connection.enter(Phase.IDLE);
         channel.closeFuture().addListener(closed -> connection.timer.cancel(false));
     }

@@ -19,6 +19,7 @@ public final class Routes {
 
     private final Map<String, Map<String, Handler>> byPathAndMethod = new HashMap<>();
     private Handler otherwise = request -> WebResponse.line(404, "not found");
+    private BodyRoom bodies = new BodyRoom(BodyRoom.SMALL_BYTES_MAX);
 
     /** Adds a route for GET and HEAD. */
     public Routes get(String path, Handler handler) {
@@ -38,6 +39,16 @@ public final class Routes {
     public Routes otherwise(Handler handler) {
         otherwise = handler;
         return this;
+    }
+
+    /** Raises the limit of a request's body. */
+    public Routes takingBodiesUpTo(int bytesMax) {
+        bodies = new BodyRoom(bytesMax);
+        return this;
+    }
+
+    BodyRoom bodies() {
+        return bodies;
     }
 
     public WebResponse serve(WebRequest request) {

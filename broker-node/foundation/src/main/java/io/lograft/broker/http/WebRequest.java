@@ -11,12 +11,19 @@ import javax.net.ssl.SSLSession;
  * A complete HTTP request.
  *
  * @param path with its escapes decoded
+ * @param rawPath as it was sent
  * @param query the part behind the question mark as it was sent; empty if there is none
  * @param headers by their names in lower case
  * @param body read as UTF-8
  */
 public record WebRequest(
-        String method, String path, String query, Map<String, List<String>> headers, String body, Link link) {
+        String method,
+        String path,
+        String rawPath,
+        String query,
+        Map<String, List<String>> headers,
+        String body,
+        Link link) {
 
     /** Both ends of a connection, and its TLS session if it has one. */
     public record Link(InetAddress client, InetAddress server, Optional<SSLSession> session) {

@@ -31,8 +31,6 @@ import java.util.Objects;
  * comes, because Netty's aggregator would keep a network buffer for each piece. Owned by: the connection's network loop.
  */
 final class WebRequestDecoder extends HttpRequestDecoder {
-    static final int BODY_BYTES_MAX = 64 << 10;
-
     /** As much as gRPC takes, because tokens that name many groups are long. */
     static final int HEADER_BYTES_MAX = 64 << 10;
 
@@ -53,17 +51,20 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     /** A request that cannot be served, and after which the connection is closed. */
     record Unreadable(WebResponse refusal) implements Arrival {}
 
+    private final BodyRoom room;
+    private boolean hasLargePlace;
     private HttpRequest head;
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private long bodyBytes;
     private int headerCount;
 
-    WebRequestDecoder() {
+    WebRequestDecoder(BodyRoom room) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
                 // A request that is typed by hand has no carriage returns.
                 .setStrictLineParsing(false));
+        this.room = room;
     }
 
     @Override
@@ -102,12 +103,13 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         if (part instanceof HttpContent piece) {
             bodyBytes += piece.content().readableBytes();
             // The rest of a long body is still read, or closing the connection would destroy the refusal.
-            if (bodyBytes <= BODY_BYTES_MAX) {
+            if (hasRoom(piece.content().readableBytes())) {
                 body.writeBytes(ByteBufUtil.getBytes(piece.content()));
             }
         }
         if (part instanceof LastHttpContent) {
             Arrival arrival = finish(context.channel());
+            leaveLargePlace();
             head = null;
             body = new ByteArrayOutputStream(0);
             bodyBytes = 0;
@@ -116,9 +118,37 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         }
     }
 
+    /** Once a piece is left out, so are all after it. */
+    private boolean hasRoom(int pieceBytes) {
+        if (bodyBytes > room.bytesMax() || body.size() + (long) pieceBytes != bodyBytes) {
+            return false;
+        }
+        if (bodyBytes > BodyRoom.SMALL_BYTES_MAX && !hasLargePlace) {
+            hasLargePlace = room.largePlaces().tryAcquire();
+            return hasLargePlace;
+        }
+        return true;
+    }
+
+    private void leaveLargePlace() {
+        if (hasLargePlace) {
+            hasLargePlace = false;
+            room.largePlaces().release();
+        }
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) throws Exception {
+        leaveLargePlace();
+        super.handlerRemoved0(context);
+    }
+
     private Arrival finish(Channel connection) {
-        if (bodyBytes > BODY_BYTES_MAX) {
-            return new Unreadable(WebResponse.line(413, "a request's body may have " + BODY_BYTES_MAX + " bytes"));
+        if (bodyBytes > room.bytesMax()) {
+            return new Unreadable(WebResponse.line(413, "a request's body may have " + room.bytesMax() + " bytes"));
+        }
+        if (bodyBytes != body.size()) {
+            return new Unreadable(WebResponse.line(503, "too many large requests are arriving; try again"));
         }
         URI target;
         try {
@@ -136,6 +166,7 @@ final class WebRequestDecoder extends HttpRequestDecoder {
         WebRequest request = new WebRequest(
                 head.method().name(),
                 Objects.toString(target.getPath(), ""),
+                Objects.toString(target.getRawPath(), ""),
                 Objects.toString(target.getRawQuery(), ""),
                 headers,
                 body.toString(StandardCharsets.UTF_8),

@@ -289,6 +289,28 @@ public enum Metric {
             "queue",
             "topic",
             "partition"),
+    SCHEMAS(Section.SCHEMAS, Type.GAUGE, "lograft_schemas", "Schemas that have an id."),
+    SCHEMA_VERSIONS(
+            Section.SCHEMAS,
+            Type.GAUGE,
+            "lograft_schema_versions",
+            "Versions of all subjects, with the softly deleted ones."),
+    SCHEMA_BYTES(
+            Section.SCHEMAS,
+            Type.GAUGE,
+            "lograft_schema_registry_bytes",
+            "The registry's size, whose limit is 64 MiB."),
+    SCHEMA_CHANGES(
+            Section.SCHEMAS,
+            Type.COUNTER,
+            "lograft_schema_changes",
+            "Registrations, deletions, imports and changes of settings through this broker."),
+    REFUSED_SCHEMAS(
+            Section.SCHEMAS,
+            Type.COUNTER,
+            "lograft_refused_schemas",
+            "Registrations that this broker has refused as invalid or incompatible."),
+
     MIRROR_LAG_TIME(
             Section.MIRRORS,
             Type.GAUGE,
@@ -460,6 +482,7 @@ public enum Metric {
         GROUPS,
         TRANSACTIONS,
         QUEUES,
+        SCHEMAS,
         MIRRORS,
         DISKS,
         COMPACTION,

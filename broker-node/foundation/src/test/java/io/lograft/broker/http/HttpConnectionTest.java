@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,9 +80,29 @@ final class HttpConnectionTest {
                 .startsWith("HTTP/1.1 100");
         assertThat(ask("2\r\nab\r\n")).isEmpty();
         assertThat(ask("1\r\nc\r\n0\r\n\r\n")).endsWith("body abc\n");
-        assertThat(ask(post(WebRequestDecoder.BODY_BYTES_MAX))).startsWith("HTTP/1.1 200");
-        assertThat(ask(post(WebRequestDecoder.BODY_BYTES_MAX + 1))).startsWith("HTTP/1.1 413");
+        assertThat(ask(post(BodyRoom.SMALL_BYTES_MAX))).startsWith("HTTP/1.1 200");
+        assertThat(ask(post(BodyRoom.SMALL_BYTES_MAX + 1))).startsWith("HTTP/1.1 413");
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void onlyAFewLargeBodiesArriveAtATime() {
+        BodyRoom room = new BodyRoom(1 << 20, new Semaphore(1));
+        String request = post(BodyRoom.SMALL_BYTES_MAX + 2);
+        EmbeddedChannel slow = new EmbeddedChannel(new WebRequestDecoder(room));
+        EmbeddedChannel second = new EmbeddedChannel(new WebRequestDecoder(room));
+
+        slow.writeInbound(Unpooled.copiedBuffer(request.substring(0, request.length() - 1), StandardCharsets.UTF_8));
+        second.writeInbound(Unpooled.copiedBuffer(request, StandardCharsets.UTF_8));
+
+        assertThat(second.inboundMessages())
+                .last()
+                .isInstanceOfSatisfying(
+                        WebRequestDecoder.Unreadable.class,
+                        refused -> assertThat(refused.refusal().status()).isEqualTo(503));
+        slow.finishAndReleaseAll();
+        second.finishAndReleaseAll();
+        assertThat(room.largePlaces().availablePermits()).isOne();
     }
 
     @Test

@@ -74,6 +74,7 @@ final class MetricReference {
 
                     A queue's metrics come from the leaders of its partitions. After a change of leader they are missing until a
                     worker or a command uses the queue. The counters are stored with the queue, and start again when it is reset.""";
+            case SCHEMAS -> "Schemas\n\nEvery broker has the whole registry. Aggregate its gauges with `max()`.";
             case MIRRORS ->
                 "Mirrors\n\nEach broker reports the partitions that it leads. See [Mirrors](../operations/mirrors.md).";
             case DISKS -> "Disks";

@@ -105,6 +105,6 @@ class ConsoleAccessTest {
         }
         WebRequest.Link link =
                 new WebRequest.Link(InetAddress.ofLiteral(client), InetAddress.ofLiteral(server), Optional.empty());
-        return new WebRequest("GET", "/", "", headers, "", link);
+        return new WebRequest("GET", "/", "/", "", headers, "", link);
     }
 }

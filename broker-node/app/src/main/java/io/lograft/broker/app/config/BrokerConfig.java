@@ -31,6 +31,7 @@ public record BrokerConfig(
         GroupConfig groups,
         TransactionConfig transactions,
         MirrorConfig mirrors,
+        RegistryConfig registry,
         OperationsConfig operations,
         SecurityConfig security) {
 

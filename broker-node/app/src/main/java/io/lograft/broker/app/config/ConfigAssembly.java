@@ -67,6 +67,7 @@ final class ConfigAssembly {
                 groups(),
                 transactions(),
                 MirrorConfig.of(values),
+                RegistryConfig.of(values),
                 operations(),
                 SecurityKeys.read(values, isPlaintextMeant));
     }

@@ -61,7 +61,7 @@ final class KafkaAddresses {
     /** So many brokers with the same ZooKeeper are looked for on its host. */
     private static final int BROKERS_AT_ZOOKEEPER = 5;
 
-    private static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http");
+    private static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http", "registry");
 
     private final Map<String, String> kafka;
     private final BrokerId self;
@@ -170,7 +170,11 @@ final class KafkaAddresses {
                 listener("grpc", new HostPort(host, grpcPort)),
                 listener("raft", new HostPort(host, raftPort)),
                 listener("http", new HostPort(host, grpcPort + 2)));
-        return Stream.concat(brokers, clients.values().stream().map(address -> "kafka://" + address))
+        return Stream.of(
+                        brokers,
+                        clients.values().stream().map(address -> "kafka://" + address),
+                        Stream.ofNullable(own.get("registry")).map(address -> "registry://" + address))
+                .flatMap(listeners -> listeners)
                 .collect(Collectors.joining(","));
     }
 

@@ -4,13 +4,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The ports of a broker.
  *
+ * @param registry for the REST API of the schema registry
  * @param kafka for Kafka's protocol, any number
  */
-record Listeners(HostPort grpc, HostPort raft, HostPort http, List<HostPort> kafka) {
+record Listeners(HostPort grpc, HostPort raft, HostPort http, Optional<HostPort> registry, List<HostPort> kafka) {
     private static final String KAFKA = "kafka";
 
     Listeners {
@@ -24,9 +26,9 @@ record Listeners(HostPort grpc, HostPort raft, HostPort http, List<HostPort> kaf
         for (String part : parts) {
             int end = part.indexOf("://");
             String scheme = end < 0 ? part : part.substring(0, end);
-            if (end < 0 || !List.of("grpc", "raft", "http", KAFKA).contains(scheme)) {
+            if (end < 0 || !List.of("grpc", "raft", "http", "registry", KAFKA).contains(scheme)) {
                 throw new IllegalArgumentException(
-                        "\"" + part + "\" is no grpc://, raft://, http:// or kafka:// listener");
+                        "\"" + part + "\" is no grpc://, raft://, http://, kafka:// or registry:// listener");
             }
             HostPort address = HostPort.parse(part.substring(end + 3));
             if (scheme.equals(KAFKA)) {
@@ -35,9 +37,10 @@ record Listeners(HostPort grpc, HostPort raft, HostPort http, List<HostPort> kaf
                 throw new IllegalArgumentException(scheme + " is listed twice");
             }
         }
+        Optional<HostPort> registry = Optional.ofNullable(single.remove("registry"));
         if (single.size() < 3) {
             throw new IllegalArgumentException("one of the three is missing");
         }
-        return new Listeners(single.get("grpc"), single.get("raft"), single.get("http"), kafka);
+        return new Listeners(single.get("grpc"), single.get("raft"), single.get("http"), registry, kafka);
     }
 }

@@ -103,7 +103,9 @@ public record OpenListeners(BrokerConfig config) {
     private String beyondLoopback() {
         NetworkConfig network = config.network();
         return Stream.concat(
-                        Stream.of(network.grpc(), network.raft(), network.http()),
+                        Stream.concat(
+                                Stream.of(network.grpc(), network.raft(), network.http()),
+                                config.registry().listener().stream()),
                         network.kafka().listeners().stream().map(KafkaConfig.Listener::address))
                 .filter(listener -> Optional.ofNullable(
                                 Endpoints.address(listener).getAddress())

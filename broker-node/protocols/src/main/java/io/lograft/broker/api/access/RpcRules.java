@@ -51,6 +51,8 @@ import io.lograft.proto.v1.RemoteStorageServiceGrpc;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreServiceGrpc;
+import io.lograft.proto.v1.SchemaLogServiceGrpc;
+import io.lograft.proto.v1.SchemaServiceGrpc;
 import io.lograft.proto.v1.SecurityServiceGrpc;
 import io.lograft.proto.v1.SyncGroupRequest;
 import io.lograft.proto.v1.TransactRequest;
@@ -77,6 +79,7 @@ final class RpcRules {
         mirrors();
         remoteStorage();
         restores();
+        schemas();
         operations();
         betweenBrokers();
     }
@@ -301,6 +304,12 @@ final class RpcRules {
                             .forEach(operation -> call.demand(operation, Resource.CLUSTER, shown));
                 })
                 .changesMetadata();
+    }
+
+    /** The service judges each subject itself, in the same way as for the REST API. */
+    private static void schemas() {
+        SchemaServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> users(method));
+        SchemaLogServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> brokers(method));
     }
 
     private static void operations() {

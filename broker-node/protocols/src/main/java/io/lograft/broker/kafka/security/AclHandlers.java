@@ -100,7 +100,11 @@ public record AclHandlers(KafkaCluster cluster, AccessChanges changes) {
         if (call.caller().gatekeeper().mode() == SecurityMode.OPEN) {
             throw new RefusedException(AccessChanges.DISABLED);
         }
-        return cluster.access(AccessRule.class).map(AclHandlers::binding).toList();
+        // Kafka's protocol has no type of resource for subjects.
+        return cluster.access(AccessRule.class)
+                .filter(rule -> rule.resource().type() != Resource.Type.SUBJECT)
+                .map(AclHandlers::binding)
+                .toList();
     }
 
     private static AclBinding binding(AccessRule rule) {

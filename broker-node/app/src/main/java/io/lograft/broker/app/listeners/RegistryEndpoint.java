@@ -1,0 +1,58 @@
+package io.lograft.broker.app.listeners;
+
+import io.lograft.broker.app.config.HostPort;
+import io.lograft.broker.app.config.RegistryConfig;
+import io.lograft.broker.app.security.NodeSecurity;
+import io.lograft.broker.concurrent.ThreadPerTask;
+import io.lograft.broker.http.HttpPort;
+import io.lograft.broker.http.Routes;
+import io.lograft.broker.schema.rest.RestFront;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port of the schema registry's REST API, with the same TLS as the HTTP port. Opened and closed once. */
+public final class RegistryEndpoint implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryEndpoint.class);
+
+    private final RegistryConfig config;
+    private final NodeSecurity security;
+    private final Executor threads;
+    private HttpPort port;
+
+    public RegistryEndpoint(RegistryConfig config, NodeSecurity security, Consumer<Throwable> fatal) {
+        this.config = config;
+        this.security = security;
+        this.threads = new ThreadPerTask("registry", fatal);
+    }
+
+    /** Fails only for a port that the configuration names. */
+    public void open(RestFront front) throws PortTakenException {
+        if (config.listener().isEmpty()) {
+            return;
+        }
+        HostPort listener = config.listener().get();
+        Routes routes = new Routes().otherwise(front).takingBodiesUpTo(RestFront.BODY_BYTES_MAX);
+        try {
+            port = new HttpPort(security.transport(), security.tls(), Endpoints.address(listener), routes, threads);
+            LOG.info("the schema registry listens at {}", new HostPort(listener.host(), port.number()));
+        } catch (IOException taken) {
+            if (config.isAsked()) {
+                throw new PortTakenException("registry", listener, taken);
+            }
+            LOG.info(
+                    "the schema registry has no REST API here, because another program uses port {}; choose another"
+                            + " port in listeners",
+                    listener.port());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (port != null) {
+            port.close();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.Verdict;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.model.SchemaDefinition;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares a new schema with versions of a subject, as that subject's settings demand. */
+public record CompatibilityCheck(RegistryImage image, SubjectName subject, ParsedSchemas parsed) {
+    /** What a registration would find. A schema that the subject has already is compatible. */
+    public Verdict ofRegistration(SchemaDefinition asked) {
+        SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
+        return SchemaSearch.byContent(image, liveVersions(), definition, parsed).isPresent()
+                ? Verdict.COMPATIBLE
+                : ofNew(definition, ParsedSchemas.strictly(image, subject.context(), definition));
+    }
+
+    /** Compares with these versions, whether or not the level is transitive. */
+    public Verdict against(List<Version> versions, SchemaDefinition asked) {
+        SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
+        return compare(ParsedSchemas.strictly(image, subject.context(), definition), versions);
+    }
+
+    Verdict ofNew(SchemaDefinition definition, ParsedSchema candidate) {
+        SubjectSettings settings = SubjectSettings.of(image, subject);
+        Optional<String> group = settings.group().flatMap(key -> SchemaMetadata.property(definition, key));
+        List<Version> earlier = liveVersions().reversed().stream()
+                .filter(version -> group.isEmpty()
+                        || group.equals(SchemaMetadata.property(
+                                image.describe(version).definition(),
+                                settings.group().orElseThrow())))
+                .limit(settings.level().isTransitive() ? Long.MAX_VALUE : 1)
+                .toList();
+        return compare(candidate, earlier);
+    }
+
+    List<Version> liveVersions() {
+        return image.versionsOf(subject).stream()
+                .filter(SchemaSearch.Sight.LIVE)
+                .toList();
+    }
+
+    /** Stops at the first version that refuses, as the others would mostly repeat its reasons. */
+    private Verdict compare(ParsedSchema candidate, List<Version> versions) {
+        SubjectSettings settings = SubjectSettings.of(image, subject);
+        CompatibilityLevel level = settings.level();
+        Verdict verdict = Verdict.COMPATIBLE;
+        for (Version version : versions) {
+            if (level == CompatibilityLevel.NONE || !verdict.isCompatible()) {
+                break;
+            }
+            ParsedSchema earlier = parsed.of(image, image.schema(version.id()).orElseThrow());
+            String name = "version " + version.name().number();
+            if (level.isBackward()) {
+                verdict = verdict.and(Verdict.backward(candidate, earlier, name, settings.policy()));
+            }
+            if (level.isForward()) {
+                verdict = verdict.and(Verdict.forward(candidate, earlier, name, settings.policy()));
+            }
+        }
+        return verdict;
+    }
+}

@@ -1,0 +1,25 @@
+package io.lograft.broker.schema.registry;
+
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/** An immutable map from keys to sorted sets. */
+record ImageIndex<K extends Comparable<K>, V extends Comparable<V>>(TreePMap<K, TreePSet<V>> sets) {
+    static <K extends Comparable<K>, V extends Comparable<V>> ImageIndex<K, V> empty() {
+        return new ImageIndex<>(TreePMap.<K, TreePSet<V>>empty());
+    }
+
+    TreePSet<V> of(K key) {
+        TreePSet<V> set = sets.get(key);
+        return set == null ? TreePSet.<V>empty() : set;
+    }
+
+    ImageIndex<K, V> plus(K key, V value) {
+        return new ImageIndex<>(sets.plus(key, of(key).plus(value)));
+    }
+
+    ImageIndex<K, V> minus(K key, V value) {
+        TreePSet<V> rest = of(key).minus(value);
+        return new ImageIndex<>(rest.isEmpty() ? sets.minus(key) : sets.plus(key, rest));
+    }
+}

@@ -1,0 +1,179 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.Verdict;
+import io.lograft.broker.schema.registry.RegistryRecord.Schema;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import io.lograft.model.SchemaVersion;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Adds a schema to a subject, unless that has it already.
+ *
+ * @param id the id that the schema is to get in the mode IMPORT, or else 0
+ * @param version the same for its version, where 0 means the next
+ */
+public record Registration(SubjectName subject, SchemaDefinition asked, int id, int version) {
+    /** The deletion of a subject must fit into one batch. */
+    static final int VERSIONS_MAX = 10_000;
+
+    public Registration(SubjectName subject, SchemaDefinition asked) {
+        this(subject, asked, 0, 0);
+    }
+
+    /** Answers with the version that has the schema. */
+    public RegistryDecision<SchemaVersion> decide(RegistryImage image, ParsedSchemas parsed) {
+        subject.checkSubject();
+        SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
+        CompatibilityCheck check = new CompatibilityCheck(image, subject, parsed);
+        List<Version> live = check.liveVersions();
+        List<Version> fitting = live.stream()
+                .filter(one -> (id == 0 || one.idNumber() == id)
+                        && (version == 0 || one.name().number() == version))
+                .toList();
+        Optional<Version> present = SchemaSearch.byContent(image, fitting, definition, parsed);
+        if (present.isPresent()) {
+            return RegistryDecision.unchanged(image.describe(present.get()));
+        }
+        SubjectSettings settings = SubjectSettings.of(image, subject);
+        settings.checkWritable(subject);
+        int next = nextVersion(image);
+        if (settings.mode() == SubjectSettings.Mode.IMPORT) {
+            return imported(image, definition, version == 0 ? next : version);
+        }
+        if (id != 0 || (version != 0 && version != next)) {
+            throw RegistryFault.NOT_PERMITTED.because(
+                    "a schema brings its id or version only in the mode IMPORT, and " + subject.title() + " is not");
+        }
+        checkReferences(image, definition);
+        ParsedSchema candidate = ParsedSchemas.strictly(image, subject.context(), definition);
+        SchemaDefinition complete = inheriting(definition.withText(candidate.text()), live, image);
+        Verdict verdict = check.ofNew(complete, candidate);
+        if (!verdict.isCompatible()) {
+            throw RegistryFault.INCOMPATIBLE.because("the schema is incompatible with " + subject.title()
+                    + ", whose level is " + settings.level() + ": " + String.join(". ", verdict.refusals()));
+        }
+        Schema schema = equalSchema(image, complete, candidate.meaning(), parsed)
+                .orElseGet(() -> new Schema(nextId(image), guidOf(complete), complete, candidate.meaning()));
+        return adding(image, schema, next);
+    }
+
+    private int nextVersion(RegistryImage image) {
+        List<Version> all = image.versionsOf(subject);
+        int last = all.isEmpty() ? 0 : all.getLast().name().number();
+        if (all.size() >= VERSIONS_MAX || last == Integer.MAX_VALUE) {
+            throw RegistryFault.TOO_LARGE.because(subject.title() + " can have no further version, as the limit is "
+                    + VERSIONS_MAX + "; delete some permanently");
+        }
+        return last + 1;
+    }
+
+    private SchemaId nextId(RegistryImage image) {
+        int highest = image.highestId(subject.context());
+        if (highest == Integer.MAX_VALUE) {
+            throw RegistryFault.NOT_PERMITTED.because(
+                    subject.wholeContext().title() + " has used its last id; register in another context");
+        }
+        return new SchemaId(subject.context(), highest + 1);
+    }
+
+    private void checkReferences(RegistryImage image, SchemaDefinition definition) {
+        for (SchemaReference reference : definition.references()) {
+            VersionName name = VersionName.of(reference, subject.context());
+            if (image.version(name).filter(Version::isDeleted).isPresent()) {
+                throw RegistryFault.INVALID_SCHEMA.because("the schema refers to " + name + ", which is deleted");
+            }
+        }
+    }
+
+    private static SchemaDefinition inheriting(SchemaDefinition own, List<Version> live, RegistryImage image) {
+        SchemaDefinition last =
+                live.isEmpty() ? own : image.describe(live.getLast()).definition();
+        return new SchemaDefinition(
+                own.type(),
+                own.text(),
+                own.references(),
+                own.metadata().isEmpty() ? last.metadata() : own.metadata(),
+                own.ruleSet().isEmpty() ? last.ruleSet() : own.ruleSet());
+    }
+
+    /** The subject's own deleted versions come first, as an import may have given one schema two ids. */
+    private Optional<Schema> equalSchema(
+            RegistryImage image, SchemaDefinition definition, String meaning, ParsedSchemas parsed) {
+        Stream<Schema> deleted = image.versionsOf(subject).reversed().stream()
+                .filter(Version::isDeleted)
+                .flatMap(one -> image.schema(one.id()).stream());
+        return Stream.of(deleted, image.candidates(definition.text()), image.candidates(meaning))
+                .flatMap(schemas -> schemas)
+                .filter(schema -> schema.id().context().equals(subject.context()))
+                .filter(schema -> differsAtMostInText(schema.definition(), definition))
+                .filter(schema -> schema.definition().text().equals(definition.text())
+                        || parsed.meaningOf(image, schema).equals(meaning))
+                .findFirst();
+    }
+
+    private static boolean differsAtMostInText(SchemaDefinition one, SchemaDefinition other) {
+        return one.type().equals(other.type())
+                && SchemaSearch.hasSameReferences(one, other)
+                && one.metadata().equals(other.metadata())
+                && one.ruleSet().equals(other.ruleSet());
+    }
+
+    private RegistryDecision<SchemaVersion> imported(RegistryImage image, SchemaDefinition definition, int number) {
+        if (id == 0) {
+            throw RegistryFault.NOT_PERMITTED.because(subject.title()
+                    + " is in the mode IMPORT, where a schema must bring its id; or set the mode to READWRITE");
+        }
+        VersionName name = new VersionName(subject, number);
+        if (image.version(name).filter(taken -> taken.idNumber() != id).isPresent()) {
+            throw RegistryFault.NOT_PERMITTED.because(name + " has another id");
+        }
+        String text =
+                ParsedSchemas.leniently(image, subject.context(), definition).text();
+        SchemaDefinition stored = definition.withText(text);
+        Schema schema = new Schema(new SchemaId(subject.context(), id), guidOf(stored), stored, "");
+        return adding(image, RegistryMerge.keptFor(image, schema), number);
+    }
+
+    private RegistryDecision<SchemaVersion> adding(RegistryImage image, Schema schema, int number) {
+        Version added =
+                new Version(new VersionName(subject, number), schema.id().number(), false);
+        List<RegistryRecord> records = new ArrayList<>();
+        if (schema.id().number() > image.highestId(subject.context())) {
+            records.add(new RegistryRecord.HighestId(schema.id()));
+        }
+        if (!image.has(schema)) {
+            records.add(schema);
+        }
+        records.add(added);
+        return RegistryDecision.adding(image, records, image.apply(records).describe(added));
+    }
+
+    /** An MD5 of the text, of each reference's name, subject and version, and of the metadata and rules. */
+    static String guidOf(SchemaDefinition definition) {
+        MessageDigest md5;
+        try {
+            md5 = MessageDigest.getInstance("MD5");
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException("every JDK has MD5", missing);
+        }
+        md5.update(definition.text().getBytes(StandardCharsets.UTF_8));
+        for (SchemaReference reference : definition.references()) {
+            md5.update((reference.name() + reference.subject()).getBytes(StandardCharsets.UTF_8));
+            md5.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, reference.version()));
+        }
+        ByteBuffer digest = ByteBuffer.wrap(
+                md5.digest((definition.metadata() + definition.ruleSet()).getBytes(StandardCharsets.UTF_8)));
+        return new UUID(digest.getLong(), digest.getLong()).toString();
+    }
+}

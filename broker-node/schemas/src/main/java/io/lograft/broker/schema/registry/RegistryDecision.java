@@ -1,0 +1,26 @@
+package io.lograft.broker.schema.registry;
+
+import java.util.List;
+
+/**
+ * What a request changes, and its answer. Both hold only if the records are appended right after those of the image
+ * that they were decided on.
+ */
+public record RegistryDecision<T>(List<RegistryRecord> records, T answer) {
+    /** Every broker keeps the whole registry in memory. */
+    public static final long SIZE_BYTES_MAX = 64 << 20;
+
+    static <T> RegistryDecision<T> unchanged(T answer) {
+        return new RegistryDecision<>(List.of(), answer);
+    }
+
+    /** Throws if the records make the registry grow past its limit. */
+    static <T> RegistryDecision<T> adding(RegistryImage image, List<RegistryRecord> records, T answer) {
+        long sizeBytes = image.apply(records).sizeBytes();
+        if (sizeBytes > Math.max(SIZE_BYTES_MAX, image.sizeBytes())) {
+            throw RegistryFault.TOO_LARGE.because("the registry would have " + sizeBytes + " bytes, and the limit is "
+                    + SIZE_BYTES_MAX + "; delete subjects that you no longer need permanently");
+        }
+        return new RegistryDecision<>(List.copyOf(records), answer);
+    }
+}

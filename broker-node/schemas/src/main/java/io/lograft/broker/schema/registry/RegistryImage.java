@@ -1,0 +1,251 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.registry.RegistryRecord.Config;
+import io.lograft.broker.schema.registry.RegistryRecord.Schema;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/** The registry's state: what the records of {@code __schemas} add up to, with indexes. Immutable. */
+public final class RegistryImage {
+    public static final RegistryImage EMPTY = new RegistryImage();
+
+    /** What an entry counts beside its texts, for its objects and its places in the indexes. */
+    private static final int ENTRY_BYTES = 400;
+
+    // Only apply() assigns these, in a copy that is not shared yet.
+    private TreePMap<SchemaId, Schema> schemas = TreePMap.<SchemaId, Schema>empty();
+    private TreePMap<VersionName, Version> versions = TreePMap.<VersionName, Version>empty();
+    private TreePMap<SubjectName, Config> configs = TreePMap.<SubjectName, Config>empty();
+    private TreePMap<String, Integer> highestIds = TreePMap.<String, Integer>empty();
+    private ImageIndex<SchemaId, VersionName> uses = ImageIndex.empty();
+    private ImageIndex<VersionName, SchemaId> referrers = ImageIndex.empty();
+    private ImageIndex<String, SchemaId> byGuid = ImageIndex.empty();
+
+    /** By the hash of the text, and by that of the fingerprint. */
+    private ImageIndex<Integer, SchemaId> byHash = ImageIndex.empty();
+
+    private long sizeBytes;
+
+    private RegistryImage() {}
+
+    private RegistryImage(RegistryImage former) {
+        schemas = former.schemas;
+        versions = former.versions;
+        configs = former.configs;
+        highestIds = former.highestIds;
+        uses = former.uses;
+        referrers = former.referrers;
+        byGuid = former.byGuid;
+        byHash = former.byHash;
+        sizeBytes = former.sizeBytes;
+    }
+
+    /** The image after these records. It is the same object if there are none. */
+    public RegistryImage apply(List<RegistryRecord> records) {
+        if (records.isEmpty()) {
+            return this;
+        }
+        RegistryImage next = new RegistryImage(this);
+        for (RegistryRecord record : records) {
+            switch (record) {
+                case Schema schema -> next.put(schema);
+                case RegistryRecord.NoSchema(SchemaId id) -> next.remove(id);
+                case Version version -> next.put(version);
+                case RegistryRecord.NoVersion(VersionName name) -> next.remove(name);
+                case Config config -> next.put(config);
+                case RegistryRecord.HighestId(SchemaId id) ->
+                    next.highestIds = next.highestIds.plus(id.context(), id.number());
+            }
+        }
+        return next;
+    }
+
+    private void put(Schema schema) {
+        SchemaId id = schema.id();
+        remove(id);
+        schemas = schemas.plus(id, schema);
+        byGuid = byGuid.plus(schema.guid(), id);
+        hashesOf(schema).forEach(hash -> byHash = byHash.plus(hash, id));
+        referredBy(schema).forEach(referred -> referrers = referrers.plus(referred, id));
+        sizeBytes += sizeOf(schema);
+    }
+
+    private void remove(SchemaId id) {
+        schema(id).ifPresent(schema -> {
+            schemas = schemas.minus(id);
+            byGuid = byGuid.minus(schema.guid(), id);
+            hashesOf(schema).forEach(hash -> byHash = byHash.minus(hash, id));
+            referredBy(schema).forEach(referred -> referrers = referrers.minus(referred, id));
+            sizeBytes -= sizeOf(schema);
+        });
+    }
+
+    private void put(Version version) {
+        remove(version.name());
+        versions = versions.plus(version.name(), version);
+        uses = uses.plus(version.id(), version.name());
+        sizeBytes += sizeOf(version.name().subject());
+    }
+
+    private void remove(VersionName name) {
+        version(name).ifPresent(version -> {
+            versions = versions.minus(name);
+            uses = uses.minus(version.id(), name);
+            sizeBytes -= sizeOf(name.subject());
+        });
+    }
+
+    private void put(Config config) {
+        SubjectName owner = config.owner();
+        sizeBytes -= configs.containsKey(owner) ? sizeOf(configs.get(owner)) : 0;
+        sizeBytes += config.settings().isEmpty() ? 0 : sizeOf(config);
+        configs = config.settings().isEmpty() ? configs.minus(owner) : configs.plus(owner, config);
+    }
+
+    private static Stream<Integer> hashesOf(Schema schema) {
+        return Stream.of(schema.definition().text(), schema.fingerprint())
+                .filter(text -> !text.isEmpty())
+                .map(String::hashCode);
+    }
+
+    /** The versions that a schema itself names. */
+    public static Stream<VersionName> referredBy(Schema schema) {
+        return schema.definition().references().stream()
+                .map(reference -> VersionName.of(reference, schema.id().context()));
+    }
+
+    private static long sizeOf(Schema schema) {
+        SchemaDefinition definition = schema.definition();
+        return definition.references().stream()
+                        .mapToLong(one -> ENTRY_BYTES
+                                + one.name().length()
+                                + one.subject().length())
+                        .sum()
+                + ENTRY_BYTES
+                + definition.text().length()
+                + definition.metadata().length()
+                + definition.ruleSet().length();
+    }
+
+    private static long sizeOf(Config config) {
+        return sizeOf(config.owner())
+                + config.settings().values().stream().mapToLong(String::length).sum();
+    }
+
+    private static long sizeOf(SubjectName subject) {
+        return (long) ENTRY_BYTES + subject.context().length() + subject.name().length();
+    }
+
+    public Optional<Schema> schema(SchemaId id) {
+        return Optional.ofNullable(schemas.get(id));
+    }
+
+    /** Several contexts, or several ids of an imported registry, may have the same GUID. */
+    public List<Schema> schemasWithGuid(String guid) {
+        return byGuid.of(guid).stream().map(schemas::get).toList();
+    }
+
+    /** Includes all schemas that have this text or this fingerprint. */
+    Stream<Schema> candidates(String textOrFingerprint) {
+        return byHash.of(textOrFingerprint.hashCode()).stream().map(schemas::get);
+    }
+
+    public Optional<Version> version(VersionName name) {
+        return Optional.ofNullable(versions.get(name));
+    }
+
+    /** Ascending, with the softly deleted ones. */
+    public List<Version> versionsOf(SubjectName subject) {
+        return List.copyOf(
+                versions.subMap(new VersionName(subject, 0), true, new VersionName(subject, Integer.MAX_VALUE), true)
+                        .values());
+    }
+
+    /** By context, subject and number, with the softly deleted ones. */
+    public Stream<Version> allVersions() {
+        return versions.values().stream();
+    }
+
+    /** The versions that have this id, with the softly deleted ones. */
+    public List<Version> usesOf(SchemaId id) {
+        return uses.of(id).stream().map(versions::get).toList();
+    }
+
+    /** The schemas that name this version among their references. */
+    public SortedSet<SchemaId> referrersOf(VersionName name) {
+        return referrers.of(name);
+    }
+
+    /** What is set for exactly this subject or context. */
+    public Map<String, String> settingsOf(SubjectName owner) {
+        return configs.containsKey(owner) ? configs.get(owner).settings() : Map.of();
+    }
+
+    /** 0 for a context that has never had a schema. */
+    public int highestId(String context) {
+        return highestIds.getOrDefault(context, 0);
+    }
+
+    /** The default context, and those that have had a schema. */
+    public SortedSet<String> contexts() {
+        SortedSet<String> contexts = new TreeSet<>(highestIds.keySet());
+        contexts.add(SubjectName.DEFAULT_CONTEXT);
+        return contexts;
+    }
+
+    /** A version together with its schema. */
+    public SchemaVersion describe(Version version) {
+        Schema schema = schemas.get(version.id());
+        return new SchemaVersion(
+                version.name().subject().toString(),
+                version.name().number(),
+                version.idNumber(),
+                schema.guid(),
+                schema.definition(),
+                version.isDeleted());
+    }
+
+    /** True if applying the record would change nothing. */
+    public boolean has(RegistryRecord record) {
+        return switch (record) {
+            case Schema schema -> schema.equals(schemas.get(schema.id()));
+            case RegistryRecord.NoSchema(SchemaId id) -> !schemas.containsKey(id);
+            case Version version -> version.equals(versions.get(version.name()));
+            case RegistryRecord.NoVersion(VersionName name) -> !versions.containsKey(name);
+            case Config config -> config.settings().equals(settingsOf(config.owner()));
+            case RegistryRecord.HighestId(SchemaId id) -> highestId(id.context()) == id.number();
+        };
+    }
+
+    /** Records that rebuild this image. Every beginning of the list is a sound registry too. */
+    public List<RegistryRecord> toRecords() {
+        List<RegistryRecord> records = new ArrayList<>();
+        highestIds.forEach((context, id) -> records.add(new RegistryRecord.HighestId(new SchemaId(context, id))));
+        records.addAll(schemas.values());
+        records.addAll(versions.values());
+        records.addAll(configs.values());
+        return records;
+    }
+
+    public int schemaCount() {
+        return schemas.size();
+    }
+
+    public int versionCount() {
+        return versions.size();
+    }
+
+    /** The size that {@link RegistryDecision#SIZE_BYTES_MAX} limits. */
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+}

@@ -1,0 +1,148 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.format.SchemaLimits;
+import io.lograft.broker.schema.registry.RegistryRecord.Schema;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import io.lograft.model.SchemaVersion;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Finds versions and schemas in an image as Confluent's API does, and throws its refusals for what is not there. */
+public final class SchemaSearch {
+    /** Which versions a request sees. */
+    public enum Sight implements Predicate<Version> {
+        LIVE,
+        WITH_DELETED,
+        ONLY_DELETED;
+
+        @Override
+        public boolean test(Version version) {
+            return this == WITH_DELETED || version.isDeleted() == (this == ONLY_DELETED);
+        }
+    }
+
+    private SchemaSearch() {}
+
+    /** Ascending, and never empty. */
+    public static List<Version> versions(RegistryImage image, SubjectName subject, Sight sight) {
+        List<Version> versions =
+                image.versionsOf(subject).stream().filter(sight).toList();
+        if (versions.isEmpty()) {
+            throw RegistryFault.NO_SUBJECT.because(subject.title() + " is not found");
+        }
+        return versions;
+    }
+
+    /** The number may be {@link SchemaVersion#LATEST}. */
+    public static Version version(RegistryImage image, VersionName name, Sight sight) {
+        if (name.number() < 1 && name.number() != SchemaVersion.LATEST) {
+            throw RegistryFault.INVALID_VERSION.because(
+                    "a version is a number from 1 on, or latest, and not " + name.number());
+        }
+        return image.version(name).filter(sight).orElseGet(() -> {
+            List<Version> versions = versions(image, name.subject(), sight);
+            if (name.number() != SchemaVersion.LATEST) {
+                throw RegistryFault.NO_VERSION.because(name + " is not found");
+            }
+            return versions.getLast();
+        });
+    }
+
+    /** Of each subject, the newest version that is seen. */
+    public static Collection<Version> latestOfEach(RegistryImage image, Sight sight) {
+        Map<SubjectName, Version> latest = new LinkedHashMap<>();
+        image.allVersions()
+                .filter(sight)
+                .forEach(version -> latest.put(version.name().subject(), version));
+        return latest.values();
+    }
+
+    /**
+     * The schema that a record of this subject means by an id. A subject of the default context may also stand for its
+     * namesake in another one. Otherwise the subject only names the context, and may be empty.
+     */
+    public static Optional<Schema> byId(RegistryImage image, int number, SubjectName hint) {
+        Optional<Schema> own = image.schema(new SchemaId(hint.context(), number));
+        if (hint.isContext() || !hint.context().equals(SubjectName.DEFAULT_CONTEXT)) {
+            return own;
+        }
+        return image.contexts().stream()
+                .flatMap(context -> image.usesOf(new SchemaId(context, number)).stream())
+                .filter(use -> use.name().subject().name().equals(hint.name()))
+                .findFirst()
+                .flatMap(use -> image.schema(use.id()))
+                .or(() -> own);
+    }
+
+    /** The newest version that has this schema: by its text, or else by its meaning. */
+    public static Optional<Version> byContent(
+            RegistryImage image, List<Version> versions, SchemaDefinition asked, ParsedSchemas parsed) {
+        Function<Version, Schema> schemaOf =
+                version -> image.schema(version.id()).orElseThrow();
+        List<Version> alike = versions.reversed().stream()
+                .filter(version -> isAlike(schemaOf.apply(version).definition(), asked))
+                .toList();
+        Optional<Version> byText = alike.stream()
+                .filter(version -> isWrittenAs(schemaOf.apply(version).definition(), asked))
+                .findFirst();
+        if (byText.isPresent() || alike.isEmpty()) {
+            return byText;
+        }
+        String meaning = ParsedSchemas.leniently(image, alike.getFirst().id().context(), asked)
+                .meaning();
+        return alike.stream()
+                .filter(version ->
+                        parsed.meaningOf(image, schemaOf.apply(version)).equals(meaning))
+                .findFirst();
+    }
+
+    /** What a client leaves out matches anything. A schema without references may have their types inline. */
+    private static boolean isAlike(SchemaDefinition stored, SchemaDefinition asked) {
+        return stored.type().equals(asked.type())
+                && (asked.references().isEmpty() || hasSameReferences(stored, asked))
+                && (asked.metadata().isEmpty() || asked.metadata().equals(stored.metadata()))
+                && (asked.ruleSet().isEmpty() || asked.ruleSet().equals(stored.ruleSet()));
+    }
+
+    private static boolean isWrittenAs(SchemaDefinition stored, SchemaDefinition asked) {
+        return stored.text().equals(asked.text()) && hasSameReferences(stored, asked);
+    }
+
+    static boolean hasSameReferences(SchemaDefinition one, SchemaDefinition other) {
+        return Set.copyOf(one.references()).equals(Set.copyOf(other.references()));
+    }
+
+    /** A client's schema as it is stored and compared. Each reference to a latest version gets its number. */
+    public static SchemaDefinition normalized(RegistryImage image, String context, SchemaDefinition asked) {
+        if (asked.text().length() > 2 * SchemaLimits.BYTES_MAX) {
+            throw RegistryFault.TOO_LARGE.because("a schema may have " + SchemaLimits.BYTES_MAX + " bytes");
+        }
+        if (asked.references().size() > SchemaLimits.REFERENCES_MAX) {
+            throw RegistryFault.INVALID_SCHEMA.because(
+                    "a schema may have " + SchemaLimits.REFERENCES_MAX + " references");
+        }
+        return SchemaMetadata.normalized(asked.withReferences(asked.references().stream()
+                .map(reference -> numbered(image, context, reference))
+                .toList()));
+    }
+
+    private static SchemaReference numbered(RegistryImage image, String context, SchemaReference reference) {
+        if (reference.version() != SchemaVersion.LATEST) {
+            return reference;
+        }
+        return image.versionsOf(SubjectName.parse(reference.subject(), context)).reversed().stream()
+                .filter(Sight.LIVE)
+                .findFirst()
+                .map(latest -> new SchemaReference(
+                        reference.name(), reference.subject(), latest.name().number()))
+                .orElse(reference);
+    }
+}

@@ -1,0 +1,85 @@
+package io.lograft.broker.schema.registry;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A subject in its context. With an empty name it stands for the context itself, which has settings too.
+ *
+ * @param context begins with a dot, which alone is the default context
+ */
+public record SubjectName(String context, String name) implements Comparable<SubjectName> {
+    public static final String DEFAULT_CONTEXT = ".";
+
+    private static final int BYTES_MAX = 1_000;
+    private static final Pattern QUALIFIED = Pattern.compile("(?s):(\\.[^:]*)(?::(.*))?");
+    private static final Pattern CONTEXT = Pattern.compile("\\.[\\w.-]*");
+    private static final Comparator<SubjectName> ORDER =
+            Comparator.comparing(SubjectName::context).thenComparing(SubjectName::name);
+
+    /** Reads {@code NAME} or {@code :.CONTEXT:NAME}. */
+    public static SubjectName parse(String text) {
+        return parse(text, DEFAULT_CONTEXT);
+    }
+
+    /** The same, for a name that belongs to this context unless it names another. */
+    public static SubjectName parse(String text, String context) {
+        Matcher parts = QUALIFIED.matcher(text);
+        return parts.matches()
+                ? new SubjectName(parts.group(1), Objects.toString(parts.group(2), ""))
+                : new SubjectName(context, text);
+    }
+
+    /** The context as the owner of settings. */
+    public SubjectName wholeContext() {
+        return new SubjectName(context, "");
+    }
+
+    public boolean isContext() {
+        return name.isEmpty();
+    }
+
+    /** Throws unless something may be stored under this name. */
+    void checkStorable() {
+        if (toString().getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
+            throw RegistryFault.INVALID_SUBJECT.because("a subject may have " + BYTES_MAX + " bytes");
+        }
+        if (!CONTEXT.matcher(context).matches()) {
+            throw RegistryFault.INVALID_SUBJECT.because(
+                    "a context is a dot, followed by letters, digits, dots, dashes and underscores");
+        }
+        boolean isPrintable = name.codePoints()
+                .noneMatch(point -> Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE);
+        if (!isPrintable || name.equals("*") || name.startsWith(":.")) {
+            throw RegistryFault.INVALID_SUBJECT.because(
+                    "a subject must not be *, name two contexts, or have control characters");
+        }
+    }
+
+    /** Throws unless it may have versions. */
+    void checkSubject() {
+        checkStorable();
+        if (isContext()) {
+            throw RegistryFault.INVALID_SUBJECT.because("the subject's name is empty");
+        }
+    }
+
+    /** For messages. */
+    public String title() {
+        return isContext() ? "context '" + context + "'" : "subject '" + this + "'";
+    }
+
+    @Override
+    public int compareTo(SubjectName other) {
+        return ORDER.compare(this, other);
+    }
+
+    /** As {@link #parse} reads it. */
+    @Override
+    public String toString() {
+        return context.equals(DEFAULT_CONTEXT) ? name : ":" + context + ":" + name;
+    }
+}

@@ -1,0 +1,22 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.model.SchemaReference;
+
+/** One version of one subject. */
+public record VersionName(SubjectName subject, int number) implements Comparable<VersionName> {
+    /** The version that a schema of this context refers to. */
+    public static VersionName of(SchemaReference reference, String context) {
+        return new VersionName(SubjectName.parse(reference.subject(), context), reference.version());
+    }
+
+    @Override
+    public int compareTo(VersionName other) {
+        int bySubject = subject.compareTo(other.subject);
+        return bySubject != 0 ? bySubject : Integer.compare(number, other.number);
+    }
+
+    @Override
+    public String toString() {
+        return "version " + number + " of " + subject.title();
+    }
+}

@@ -1,0 +1,134 @@
+package io.lograft.broker.schema.rest;
+
+import com.google.gson.JsonObject;
+import io.lograft.broker.schema.registry.ConfigChange;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.broker.schema.service.RegistryChanges;
+import io.lograft.broker.schema.service.RegistryReads;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** The paths below {@code /config} and {@code /mode}. Without a subject they mean the context. */
+record ConfigRoutes(RegistryReads reads, RegistryChanges changes) {
+    /** Confluent's API takes {@code compatibility}, but shows it under this name. */
+    private static final String SHOWN_LEVEL = "compatibilityLevel";
+
+    /** Ignoring one of these would leave schemas without the checks or the rules that the client has asked for. */
+    private static final List<String> UNSUPPORTED = List.of(
+            "defaultMetadata",
+            "overrideMetadata",
+            "defaultRuleSet",
+            "overrideRuleSet",
+            "validateFields",
+            "validateRules");
+
+    void addTo(RestRoutes routes) {
+        for (String subject : List.of("", "/*")) {
+            routes.add("GET", "config" + subject, this::config);
+            routes.add("PUT", "config" + subject, this::setConfig);
+            routes.add("DELETE", "config" + subject, this::deleteConfig);
+            routes.add("GET", "mode" + subject, this::mode);
+            routes.add("PUT", "mode" + subject, this::setMode);
+            routes.add("DELETE", "mode" + subject, this::deleteMode);
+        }
+    }
+
+    private JsonObject config(RestCall call) {
+        RegistryReads.Settings settings = reads.settings(call.caller(), call.subject());
+        if (!seesDefaults(call) && SubjectSettings.CONFIG_KEYS.stream().noneMatch(settings.own()::containsKey)) {
+            throw noLevel(call);
+        }
+        return configJson(settings.effective(), SHOWN_LEVEL);
+    }
+
+    private JsonObject setConfig(RestCall call) {
+        JsonObject body = call.json();
+        for (String key : UNSUPPORTED) {
+            if (body.has(key)
+                    && !Set.of("null", "false", "{}").contains(body.get(key).toString())) {
+                throw RegistryFault.INVALID_LEVEL.because("the setting " + key + " is not supported");
+            }
+        }
+        Map<String, String> given = new HashMap<>();
+        for (String key : SubjectSettings.CONFIG_KEYS) {
+            String value = RestJson.text(body, key);
+            if (!value.isEmpty()) {
+                given.put(key, value);
+            }
+        }
+        if (given.isEmpty()) {
+            throw RegistryFault.INVALID_LEVEL.because(
+                    "the request sets none of " + String.join(", ", SubjectSettings.CONFIG_KEYS));
+        }
+        var unused = changes.configure(call.caller(), new ConfigChange(call.subject(), given, false));
+        return configJson(given, SubjectSettings.COMPATIBILITY);
+    }
+
+    private JsonObject deleteConfig(RestCall call) {
+        JsonObject shown = config(call);
+        Map<String, String> removals = new HashMap<>();
+        SubjectSettings.CONFIG_KEYS.forEach(key -> removals.put(key, ""));
+        var unused = changes.configure(call.caller(), new ConfigChange(call.subject(), removals, false));
+        return shown;
+    }
+
+    private static JsonObject configJson(Map<String, String> settings, String levelName) {
+        JsonObject json = new JsonObject();
+        SubjectSettings.CONFIG_KEYS.stream().filter(settings::containsKey).forEach(key -> {
+            String value = settings.get(key);
+            switch (key) {
+                case SubjectSettings.COMPATIBILITY -> json.addProperty(levelName, value);
+                case SubjectSettings.NORMALIZE -> json.addProperty(key, Boolean.parseBoolean(value));
+                default -> json.addProperty(key, value);
+            }
+        });
+        return json;
+    }
+
+    private JsonObject mode(RestCall call) {
+        RegistryReads.Settings settings = reads.settings(call.caller(), call.subject());
+        if (!seesDefaults(call) && !settings.own().containsKey(SubjectSettings.MODE)) {
+            throw RegistryFault.NO_MODE.because(call.subject().title() + " has no mode of its own");
+        }
+        return modeJson(settings.effective().get(SubjectSettings.MODE));
+    }
+
+    private JsonObject setMode(RestCall call) {
+        String mode = RestJson.text(call.json(), SubjectSettings.MODE);
+        if (mode.isEmpty()) {
+            throw RegistryFault.INVALID_MODE.because("the request has no mode");
+        }
+        changeMode(call, mode);
+        return modeJson(mode.toUpperCase(Locale.ROOT));
+    }
+
+    private JsonObject deleteMode(RestCall call) {
+        JsonObject shown = mode(call);
+        changeMode(call, "");
+        return shown;
+    }
+
+    private void changeMode(RestCall call, String mode) {
+        var unused = changes.configure(
+                call.caller(), new ConfigChange(call.subject(), Map.of(SubjectSettings.MODE, mode), call.is("force")));
+    }
+
+    private static JsonObject modeJson(String mode) {
+        JsonObject json = new JsonObject();
+        json.addProperty(SubjectSettings.MODE, mode);
+        return json;
+    }
+
+    private static boolean seesDefaults(RestCall call) {
+        return call.subject().isContext() || call.is("defaultToGlobal");
+    }
+
+    private static RegistryException noLevel(RestCall call) {
+        return RegistryFault.NO_LEVEL.because(call.subject().title() + " has no compatibility level of its own");
+    }
+}

@@ -1,0 +1,110 @@
+package io.lograft.broker.schema.rest;
+
+import com.google.gson.JsonObject;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.http.Routes;
+import io.lograft.broker.http.UnreadResponses;
+import io.lograft.broker.http.WebRequest;
+import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.service.RegistryChanges;
+import io.lograft.broker.schema.service.RegistryReads;
+import io.lograft.model.ErrorCode;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Serves Confluent's REST API. It blocks the request's thread. Safe for use by several threads. */
+public final class RestFront implements Routes.Handler {
+    /** Room for the largest schema, even with most of its characters escaped. */
+    public static final int BODY_BYTES_MAX = 4 << 20;
+
+    private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
+
+    /** Another site's page can make a browser send none of these types without asking. */
+    private static final Pattern BODY_TYPE =
+            Pattern.compile("(?i)application/(json|octet-stream|vnd\\.schemaregistry(\\.v1)?\\+json)\\s*(;.*)?");
+
+    private final RestRoutes routes = new RestRoutes();
+    private final Function<WebRequest, Caller> callers;
+    private final UnreadResponses unread;
+
+    /** {@code callers} throws {@link RefusedException} for a client that is not let in. */
+    public RestFront(
+            RegistryReads reads,
+            RegistryChanges changes,
+            Function<WebRequest, Caller> callers,
+            UnreadResponses unread) {
+        this.callers = callers;
+        this.unread = unread;
+        routes.add("GET", "", call -> new JsonObject());
+        new SubjectRoutes(reads, changes).addTo(routes);
+        new SchemaRoutes(reads).addTo(routes);
+        new ConfigRoutes(reads, changes).addTo(routes);
+    }
+
+    @Override
+    public WebResponse serve(WebRequest request) {
+        try {
+            RestCall.Target target = RestCall.Target.of(request.rawPath());
+            // Serializers ask for associations first, and go on only after a 404. So this comes before the sign-in.
+            if (!routes.hasPath(target.segments())) {
+                return error(404, "this registry does not serve " + request.path());
+            }
+            Caller caller = callers.apply(request);
+            return unread.counted(Tenant.of(caller.identity()), () -> answer(request, target, caller));
+        } catch (RegistryException refused) {
+            return error(refused.fault().restCode(), refused.getMessage());
+        } catch (RefusedException denied) {
+            return denial(denied);
+        }
+    }
+
+    private WebResponse answer(WebRequest request, RestCall.Target target, Caller caller) {
+        String method = request.isRead() ? "GET" : request.method();
+        Optional<RestRoutes.Match> route = routes.find(method, target.segments());
+        if (route.isEmpty()) {
+            return error(405, request.path() + " does not take " + method);
+        }
+        boolean hasBody = method.equals("POST") || method.equals("PUT");
+        if (hasBody
+                && !BODY_TYPE.matcher(request.header("Content-Type").orElse("")).matches()) {
+            return error(415, "send the header Content-Type: " + CONTENT_TYPE);
+        }
+        if (!request.isRead()
+                && caller.identity().isAnonymous()
+                && request.header("Origin").isPresent()) {
+            return error(40301, "a web page may change the registry only after signing in");
+        }
+        RestCall call = new RestCall(
+                caller,
+                target.context(),
+                route.get().arguments(),
+                RestCall.parametersOf(request.query()),
+                request.body());
+        return response(200, route.get().handler().apply(call));
+    }
+
+    private static WebResponse denial(RefusedException denied) {
+        ErrorCode code = denied.refusal().code();
+        if (code == ErrorCode.UNAUTHENTICATED) {
+            return error(40101, denied.getMessage())
+                    .with("WWW-Authenticate", "Basic realm=\"Lograft\", charset=\"UTF-8\"");
+        }
+        return error(code.isDenial() ? 40301 : 50301, denied.getMessage());
+    }
+
+    private static WebResponse error(int code, String message) {
+        JsonObject body = new JsonObject();
+        body.addProperty("error_code", code);
+        body.addProperty("message", message);
+        return response(code < 1_000 ? code : code / 100, body);
+    }
+
+    /** The body is JSON, or the bare text of a schema. */
+    private static WebResponse response(int status, Object body) {
+        return WebResponse.of(status, CONTENT_TYPE, body.toString()).with("X-Content-Type-Options", "nosniff");
+    }
+}

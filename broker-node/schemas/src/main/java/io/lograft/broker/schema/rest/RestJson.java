@@ -1,0 +1,131 @@
+package io.lograft.broker.schema.rest;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import io.lograft.model.SchemaVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The registry's values in the JSON of Confluent's API, and back. Unknown fields are ignored, and empty ones left out. */
+public final class RestJson {
+    private RestJson() {}
+
+    static JsonObject parse(String body) {
+        try {
+            return JsonParser.parseString(body).getAsJsonObject();
+        } catch (JsonParseException | IllegalStateException malformed) {
+            throw RegistryFault.BAD_REQUEST.because("the request's body is not a JSON object");
+        }
+    }
+
+    /** Throws {@link RegistryException} for a field of another type. */
+    public static SchemaVersion version(JsonObject json) {
+        return new SchemaVersion(
+                text(json, "subject"),
+                number(json, "version"),
+                number(json, "id"),
+                text(json, "guid"),
+                definition(json),
+                text(json, "deleted").equals("true"));
+    }
+
+    static SchemaDefinition definition(JsonObject json) {
+        List<SchemaReference> references = new ArrayList<>();
+        for (JsonElement element :
+                field(json, "references", JsonArray.class, "an array").orElseGet(JsonArray::new)) {
+            if (!(element instanceof JsonObject reference)) {
+                throw RegistryFault.INVALID_SCHEMA.because("a reference is an object with name, subject and version");
+            }
+            references.add(new SchemaReference(
+                    text(reference, "name"), text(reference, "subject"), number(reference, "version")));
+        }
+        return new SchemaDefinition(
+                text(json, "schemaType"),
+                text(json, "schema"),
+                references,
+                objectText(json, "metadata"),
+                objectText(json, "ruleSet"));
+    }
+
+    /** Empty for a field that is missing. */
+    public static String text(JsonObject json, String name) {
+        return field(json, name, JsonPrimitive.class, "a string")
+                .map(JsonPrimitive::getAsString)
+                .orElse("");
+    }
+
+    /** 0 for a field that is missing. */
+    static int number(JsonObject json, String name) {
+        String text = text(json, name);
+        try {
+            return text.isEmpty() ? 0 : Integer.parseInt(text);
+        } catch (NumberFormatException malformed) {
+            throw RegistryFault.INVALID_SCHEMA.because("the field " + name + " must be a whole number of 32 bits");
+        }
+    }
+
+    private static String objectText(JsonObject json, String name) {
+        return field(json, name, JsonObject.class, "an object")
+                .map(JsonObject::toString)
+                .orElse("");
+    }
+
+    private static <T> Optional<T> field(JsonObject json, String name, Class<T> type, String typeName) {
+        JsonElement value = json.get(name);
+        if (value == null || value.isJsonNull()) {
+            return Optional.empty();
+        }
+        if (!type.isInstance(value)) {
+            throw RegistryFault.INVALID_SCHEMA.because("the field " + name + " must be " + typeName);
+        }
+        return Optional.of(type.cast(value));
+    }
+
+    public static JsonObject json(SchemaVersion version) {
+        SchemaDefinition definition = version.definition();
+        JsonObject json = version.version() == 0 ? new JsonObject() : nameOf(version);
+        json.addProperty("id", version.id());
+        json.addProperty("guid", version.guid());
+        json.addProperty("schemaType", definition.type());
+        if (!definition.references().isEmpty()) {
+            JsonArray references = new JsonArray();
+            definition.references().forEach(reference -> references.add(json(reference)));
+            json.add("references", references);
+        }
+        if (!definition.metadata().isEmpty()) {
+            json.add("metadata", JsonParser.parseString(definition.metadata()));
+        }
+        if (!definition.ruleSet().isEmpty()) {
+            json.add("ruleSet", JsonParser.parseString(definition.ruleSet()));
+        }
+        json.addProperty("schema", definition.text());
+        if (version.isDeleted()) {
+            json.addProperty("deleted", true);
+        }
+        return json;
+    }
+
+    static JsonObject nameOf(SchemaVersion version) {
+        JsonObject json = new JsonObject();
+        json.addProperty("subject", version.subject());
+        json.addProperty("version", version.version());
+        return json;
+    }
+
+    private static JsonObject json(SchemaReference reference) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", reference.name());
+        json.addProperty("subject", reference.subject());
+        json.addProperty("version", reference.version());
+        return json;
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.broker.schema.rest;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The table of the REST API. In a path, {@code *} stands for one segment. It is filled before the port opens. */
+final class RestRoutes {
+    /** A route's handler, and the segments that stand for its stars. It returns JSON, or bare text. */
+    record Match(Function<RestCall, Object> handler, List<String> arguments) {}
+
+    private record Route(String method, List<String> pattern, Function<RestCall, Object> handler) {
+        boolean fits(List<String> segments) {
+            return pattern.size() == segments.size()
+                    && IntStream.range(0, segments.size())
+                            .allMatch(i ->
+                                    pattern.get(i).equals("*") || pattern.get(i).equals(segments.get(i)));
+        }
+
+        Match matching(List<String> segments) {
+            return new Match(
+                    handler,
+                    IntStream.range(0, segments.size())
+                            .filter(i -> pattern.get(i).equals("*"))
+                            .mapToObj(segments::get)
+                            .toList());
+        }
+    }
+
+    private final List<Route> routes = new ArrayList<>();
+
+    void add(String method, String path, Function<RestCall, Object> handler) {
+        routes.add(new Route(method, path.isEmpty() ? List.of() : List.of(path.split("/", -1)), handler));
+    }
+
+    boolean hasPath(List<String> segments) {
+        return routes.stream().anyMatch(route -> route.fits(segments));
+    }
+
+    Optional<Match> find(String method, List<String> segments) {
+        return routes.stream()
+                .filter(route -> route.method().equals(method) && route.fits(segments))
+                .findFirst()
+                .map(route -> route.matching(segments));
+    }
+}

@@ -1,0 +1,94 @@
+package io.lograft.broker.schema.service;
+
+import io.lograft.access.Names;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.broker.schema.registry.SchemaId;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.model.SchemaDefinition;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** One caller's rights in the registry. Whoever may describe a subject may read its schemas. */
+record SubjectRights(Caller caller) {
+    void demand(Operation operation, SubjectName subject) {
+        demand(operation, subject.isContext() ? Resource.CLUSTER : Resource.subject(subject.toString()));
+    }
+
+    void demand(Operation operation, Resource resource) {
+        caller.refusal(operation, resource).ifPresent(RefusedException::raise);
+    }
+
+    /** The subject behind an alias needs the right too. */
+    SubjectName demandBehindAlias(RegistryImage image, Operation operation, SubjectName asked) {
+        SubjectName subject = SubjectSettings.behindAlias(image, asked);
+        Stream.of(asked, subject).distinct().forEach(one -> demand(operation, one));
+        return subject;
+    }
+
+    /** A schema shows what it refers to, so a reference must not reach further than its author may read. */
+    void demandReferences(RegistryImage image, SubjectName subject, SchemaDefinition definition) {
+        definition
+                .references()
+                .forEach(reference -> demandVersion(image, VersionName.of(reference, subject.context())));
+    }
+
+    void demandVersion(RegistryImage image, VersionName name) {
+        if (maySee(name.subject()) || !isReferredByVisible(image, List.of(name))) {
+            demand(Operation.DESCRIBE, name.subject());
+        }
+    }
+
+    /** A schema without a subject, which only an import leaves, needs the right to all subjects. */
+    void demandSchema(RegistryImage image, SchemaId id) {
+        List<VersionName> uses = namesOf(image, id);
+        Optional<VersionName> seen =
+                uses.stream().filter(use -> maySee(use.subject())).findFirst();
+        if (seen.isPresent()) {
+            demand(Operation.DESCRIBE, seen.get().subject());
+        } else if (!isReferredByVisible(image, uses)) {
+            // The refusal must not name the subjects that have the id.
+            caller.refusal(Operation.DESCRIBE, Resource.subject(Names.ANY)).ifPresent(RefusedException::raise);
+            uses.forEach(use -> demand(Operation.DESCRIBE, use.subject()));
+        }
+    }
+
+    boolean maySee(SubjectName subject) {
+        return caller.may(Operation.DESCRIBE, Resource.subject(subject.toString()));
+    }
+
+    boolean maySee(Version version) {
+        return maySee(version.name().subject());
+    }
+
+    /** True if a schema that the caller may see needs one of these versions, directly or through others. */
+    private boolean isReferredByVisible(RegistryImage image, List<VersionName> names) {
+        Set<SchemaId> seen = new HashSet<>();
+        Deque<VersionName> open = new ArrayDeque<>(names);
+        while (!open.isEmpty()) {
+            for (SchemaId referrer : image.referrersOf(open.removeFirst())) {
+                List<VersionName> uses = seen.add(referrer) ? namesOf(image, referrer) : List.of();
+                if (uses.stream().anyMatch(use -> maySee(use.subject()))) {
+                    return true;
+                }
+                open.addAll(uses);
+            }
+        }
+        return false;
+    }
+
+    private static List<VersionName> namesOf(RegistryImage image, SchemaId id) {
+        return image.usesOf(id).stream().map(Version::name).toList();
+    }
+}

@@ -1,0 +1,184 @@
+package io.lograft.broker.schema.store;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.replica.ProduceOutcome;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.service.OffsetAppends;
+import io.lograft.broker.service.offset.LeaderOffsets;
+import io.lograft.broker.service.offset.OffsetFinding;
+import io.lograft.broker.service.offset.OffsetQuestion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.AppendSchemaLogRequest;
+import io.lograft.proto.v1.AppendSchemaLogResponse;
+import io.lograft.proto.v1.AwaitSchemaTurnRequest;
+import io.lograft.proto.v1.AwaitSchemaTurnResponse;
+import io.lograft.proto.v1.ReadSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogResponse;
+import io.lograft.proto.v1.SchemaLogEntry;
+import io.lograft.proto.v1.SchemaLogPlace;
+import io.lograft.proto.v1.SchemaLogServiceGrpc;
+import io.lograft.proto.v1.SchemaLogValue;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchFault;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.BatchReader;
+import io.lograft.record.Compression;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import io.lograft.wire.GrpcErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Serves {@code __schemas} to all brokers while this one leads it. Safe for use by several threads. */
+public final class LedSchemaLog extends SchemaLogServiceGrpc.SchemaLogServiceImplBase {
+    static final int PAGE_BYTES = 1 << 20;
+    static final long COMMIT_MS_MAX = 3_000;
+
+    private final Supplier<ClusterImage> image;
+    private final PartitionRegistry partitions;
+    private final LeaderOffsets offsets;
+    private final Clock clock;
+    private final BlockingCalls calls;
+    private final WriterTurns turns = new WriterTurns();
+
+    public LedSchemaLog(
+            Supplier<ClusterImage> image,
+            PartitionRegistry partitions,
+            LeaderOffsets offsets,
+            Clock clock,
+            BlockingCalls calls) {
+        this.image = image;
+        this.partitions = partitions;
+        this.offsets = offsets;
+        this.clock = clock;
+        this.calls = calls;
+    }
+
+    @Override
+    public void readSchemaLog(ReadSchemaLogRequest request, StreamObserver<ReadSchemaLogResponse> broker) {
+        calls.serve(broker, () -> read(led(), request));
+    }
+
+    @Override
+    public void awaitSchemaTurn(AwaitSchemaTurnRequest request, StreamObserver<AwaitSchemaTurnResponse> broker) {
+        calls.serve(broker, () -> {
+            var unused = led();
+            turns.next().join();
+            return AwaitSchemaTurnResponse.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void appendSchemaLog(AppendSchemaLogRequest request, StreamObserver<AppendSchemaLogResponse> broker) {
+        calls.serve(broker, () -> {
+            try {
+                if (request.getEntriesCount() > 0) {
+                    append(led(), request);
+                }
+                return AppendSchemaLogResponse.getDefaultInstance();
+            } finally {
+                turns.endPresent();
+            }
+        });
+    }
+
+    private PartitionRuntime led() {
+        return RoutedSchemaLog.topicIn(image.get())
+                .flatMap(topic -> partitions.find(new PartitionId(topic.id(), 0)))
+                .filter(partition -> partition.view().isLeader())
+                .orElseThrow(() -> GrpcErrors.exception(ErrorCode.NOT_LEADER, "this broker does not lead it now"));
+    }
+
+    private ReadSchemaLogResponse read(PartitionRuntime partition, ReadSchemaLogRequest request) {
+        SchemaLogPlace from = request.getFrom();
+        String topicId = partition.id().topic().toString();
+        // An unclean election, or a restore of the metadata, can take away records that a broker has read.
+        boolean isRestart = from.getOffset() == 0
+                || !from.getTopicId().equals(topicId)
+                || partition.log().epochAt(from.getOffset() - 1) != from.getLastEpoch();
+        long endOffset = request.getIsConfirmed() || isRestart
+                ? confirmedEnd(partition)
+                : partition.view().highWatermark();
+        long offset = isRestart ? partition.view().logStartOffset() : from.getOffset();
+        ReadSchemaLogResponse.Builder page = ReadSchemaLogResponse.newBuilder().setIsRestart(isRestart);
+        long nextOffset = offset < endOffset ? addEntries(partition, offset, endOffset, page) : offset;
+        page.getNextBuilder()
+                .setTopicId(topicId)
+                .setOffset(nextOffset)
+                .setLastEpoch(nextOffset == 0 ? -1 : partition.log().epochAt(nextOffset - 1));
+        return page.setIsLast(nextOffset >= endOffset).build();
+    }
+
+    private long confirmedEnd(PartitionRuntime partition) {
+        OffsetQuestion latest = new OffsetQuestion(partition.id(), -1, new OffsetQuestion.Position.Latest());
+        return switch (offsets.find(latest).join()) {
+            case OffsetFinding.Found found -> found.offset();
+            case OffsetFinding.Refused refused -> throw GrpcErrors.exception(refused.code(), refused.message());
+        };
+    }
+
+    /** Returns the offset after them. */
+    private static long addEntries(
+            PartitionRuntime partition, long offset, long endOffset, ReadSchemaLogResponse.Builder page) {
+        try {
+            if (!(partition.read(offset, PAGE_BYTES, endOffset) instanceof LogRead.Batches batches)) {
+                throw GrpcErrors.exception(ErrorCode.OFFSET_NOT_AVAILABLE, "the log has changed during the read");
+            }
+            for (ByteBuffer slice : batches.slices()) {
+                addEntries(BatchReader.over(slice), page);
+            }
+            return batches.sizeBytes() == 0 ? endOffset : batches.nextOffset();
+        } catch (IOException failed) {
+            partition.readFailed(failed);
+            throw GrpcErrors.exception(ErrorCode.STORAGE_ERROR, partition.name() + ": " + failed.getMessage());
+        }
+    }
+
+    private static void addEntries(BatchReader batches, ReadSchemaLogResponse.Builder page) throws IOException {
+        while (batches.advance()) {
+            RecordCursor records = batches.batch().records();
+            while (records.advance()) {
+                page.addEntriesBuilder()
+                        .setKey(new String(records.record().key(), StandardCharsets.UTF_8))
+                        .setValue(SchemaLogValue.parseFrom(records.record().valueBuffer()));
+            }
+            check(records.fault());
+        }
+        check(batches.fault());
+    }
+
+    private static void check(Optional<BatchFault> fault) throws IOException {
+        if (fault.isPresent()) {
+            throw new IOException(fault.get().message());
+        }
+    }
+
+    private void append(PartitionRuntime partition, AppendSchemaLogRequest request) {
+        BatchBuilder builder = new BatchBuilder(RecordBatch.SIZE_BYTES_LIMIT);
+        long timeMs = clock.wallMs();
+        for (SchemaLogEntry entry : request.getEntriesList()) {
+            if (!builder.append(
+                    timeMs, entry.getKeyBytes().toByteArray(), entry.getValue().toByteArray())) {
+                throw GrpcErrors.exception(ErrorCode.RECORD_TOO_LARGE, "the change does not fit into one batch");
+            }
+        }
+        RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
+        batch.assign(request.getOffset(), -1);
+        CompletableFuture<OffsetAppends.Outcome> outcome = new CompletableFuture<>();
+        OffsetAppends.appendChecked(
+                partition, List.of(batch), new OffsetAppends.Terms(-1, COMMIT_MS_MAX), outcome::complete);
+        if (outcome.join() instanceof OffsetAppends.Stopped(ProduceOutcome.Refused refused)) {
+            throw GrpcErrors.exception(refused.code(), refused.message());
+        }
+    }
+}

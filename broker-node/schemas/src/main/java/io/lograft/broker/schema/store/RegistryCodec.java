@@ -1,0 +1,129 @@
+package io.lograft.broker.schema.store;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryMerge;
+import io.lograft.broker.schema.registry.RegistryRecord;
+import io.lograft.broker.schema.registry.SchemaId;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.proto.v1.SchemaLogEntry;
+import io.lograft.proto.v1.SchemaLogSnapshot;
+import io.lograft.proto.v1.SchemaLogValue;
+import io.lograft.wire.WireSchemas;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The records of the registry as entries of {@code __schemas}, and back. Compaction compares the bytes of keys, so a
+ * key's text must never change: a deleted schema would come back.
+ */
+public final class RegistryCodec {
+    private static final SchemaLogValue REMOVED = SchemaLogValue.getDefaultInstance();
+
+    private RegistryCodec() {}
+
+    static SchemaLogEntry encode(RegistryRecord record) {
+        SchemaLogValue.Builder value = SchemaLogValue.newBuilder();
+        String key = switch (record) {
+            case RegistryRecord.Schema schema -> {
+                value.getSchemaBuilder()
+                        .setContent(WireSchemas.message(schema.definition()))
+                        .setGuid(schema.guid())
+                        .setFingerprint(schema.fingerprint());
+                yield keyOf(schema.id());
+            }
+            case RegistryRecord.Version version -> {
+                value.getVersionBuilder().setId(version.idNumber()).setIsDeleted(version.isDeleted());
+                yield keyOf(version.name());
+            }
+            case RegistryRecord.Config(SubjectName owner, Map<String, String> settings) -> {
+                value.getConfigBuilder().putAllSettings(new TreeMap<>(settings));
+                yield "config " + owner.context() + " 0 " + owner.name();
+            }
+            case RegistryRecord.HighestId(SchemaId id) -> {
+                value.setHighestId(id.number());
+                yield "highest " + id.context() + " 0 ";
+            }
+            case RegistryRecord.NoSchema(SchemaId id) -> keyOf(id);
+            case RegistryRecord.NoVersion(VersionName name) -> keyOf(name);
+        };
+        return SchemaLogEntry.newBuilder().setKey(key).setValue(value).build();
+    }
+
+    private static String keyOf(SchemaId id) {
+        return "schema " + id.context() + " " + id.number() + " ";
+    }
+
+    private static String keyOf(VersionName name) {
+        return "version " + name.subject().context() + " " + name.number() + " "
+                + name.subject().name();
+    }
+
+    /** Throws for a key of a later release, as deciding without it could give an id twice. */
+    static RegistryRecord decode(SchemaLogEntry entry) {
+        String[] key = entry.getKey().split(" ", 4);
+        if (key.length < 4) {
+            throw unknown(entry);
+        }
+        SchemaLogValue value = entry.getValue();
+        SchemaId id = new SchemaId(key[1], Integer.parseInt(key[2]));
+        SubjectName subject = new SubjectName(key[1], key[3]);
+        VersionName version = new VersionName(subject, id.number());
+        return switch (key[0]) {
+            case "schema" ->
+                value.equals(REMOVED)
+                        ? new RegistryRecord.NoSchema(id)
+                        : new RegistryRecord.Schema(
+                                id,
+                                value.getSchema().getGuid(),
+                                WireSchemas.definition(value.getSchema().getContent()),
+                                value.getSchema().getFingerprint());
+            case "version" ->
+                value.equals(REMOVED)
+                        ? new RegistryRecord.NoVersion(version)
+                        : new RegistryRecord.Version(
+                                version,
+                                value.getVersion().getId(),
+                                value.getVersion().getIsDeleted());
+            case "config" ->
+                new RegistryRecord.Config(subject, value.getConfig().getSettingsMap());
+            case "highest" -> new RegistryRecord.HighestId(new SchemaId(key[1], value.getHighestId()));
+            default -> throw unknown(entry);
+        };
+    }
+
+    private static RegistryException unknown(SchemaLogEntry entry) {
+        return RegistryFault.STORE.because(
+                "the registry has a record with the key '" + entry.getKey() + "', which only a newer Lograft reads");
+    }
+
+    /** The whole registry, for a backup. */
+    public static byte[] snapshotOf(RegistryImage image) {
+        SchemaLogSnapshot.Builder snapshot = SchemaLogSnapshot.newBuilder();
+        image.toRecords().forEach(record -> snapshot.addEntries(encode(record)));
+        return snapshot.build().toByteArray();
+    }
+
+    /** The content of a backup, in parts that each fit into a batch. */
+    public static List<RegistryMerge> partsOf(byte[] snapshot) throws InvalidProtocolBufferException {
+        List<RegistryMerge> parts = new ArrayList<>();
+        List<RegistryRecord> part = new ArrayList<>();
+        long bytes = 0;
+        for (SchemaLogEntry entry : SchemaLogSnapshot.parseFrom(snapshot).getEntriesList()) {
+            if (bytes >= LedSchemaLog.PAGE_BYTES) {
+                parts.add(new RegistryMerge(part));
+                part = new ArrayList<>();
+                bytes = 0;
+            }
+            part.add(decode(entry));
+            bytes += entry.getSerializedSize();
+        }
+        parts.add(new RegistryMerge(part));
+        return parts;
+    }
+}

@@ -1,0 +1,104 @@
+package io.lograft.broker.schema.store;
+
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.service.LeadershipBarrier;
+import io.lograft.broker.transport.Destination;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Backoff;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import io.lograft.proto.v1.AppendSchemaLogRequest;
+import io.lograft.proto.v1.AwaitSchemaTurnRequest;
+import io.lograft.proto.v1.ReadSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogResponse;
+import io.lograft.proto.v1.SchemaLogServiceGrpc;
+import io.lograft.wire.GrpcErrors;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Takes each call to the leader of {@code __schemas}, which may be this broker. Safe for use by several threads.
+ *
+ * @param barrier shows that a topic which this broker does not know does not exist
+ */
+public record RoutedSchemaLog(
+        CoordinatorTopic topic,
+        Supplier<ClusterImage> image,
+        LeadershipBarrier barrier,
+        Function<BrokerId, Optional<? extends Channel>> channels)
+        implements SchemaLog {
+    /** Longer than the leader waits for a commit. */
+    private static final long ANSWER_MS_MAX = LedSchemaLog.COMMIT_MS_MAX + 1_000;
+
+    private static final Backoff PAUSES = new Backoff(20, 250);
+
+    static Optional<TopicImage> topicIn(ClusterImage image) {
+        return image.topic(InternalTopic.SCHEMAS.topicName())
+                .filter(found -> found.internalTopic().isPresent());
+    }
+
+    @Override
+    public ReadSchemaLogResponse read(ReadSchemaLogRequest request) {
+        if (request.getIsConfirmed() && topicIn(image.get()).isEmpty()) {
+            try {
+                barrier.pass().join();
+            } catch (CompletionException failed) {
+                throw RegistryFault.STORE.because("this broker cannot reach the controller: "
+                        + failed.getCause().getMessage());
+            }
+        }
+        if (topicIn(image.get()).isEmpty()) {
+            return ReadSchemaLogResponse.newBuilder()
+                    .setNext(request.getFrom())
+                    .setIsLast(true)
+                    .build();
+        }
+        return atLeader(leader -> leader.readSchemaLog(request));
+    }
+
+    @Override
+    public void awaitTurn() {
+        topic.createIfAbsent().join().ifPresent(RoutedSchemaLog::brokerOf);
+        var unused = atLeader(leader -> leader.awaitSchemaTurn(AwaitSchemaTurnRequest.getDefaultInstance()));
+    }
+
+    @Override
+    public void append(AppendSchemaLogRequest request) {
+        var unused = atLeader(leader -> leader.appendSchemaLog(request));
+    }
+
+    @Override
+    public void pause(int failureCount) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSES.delayMs(failureCount)));
+    }
+
+    private <R> R atLeader(Function<SchemaLogServiceGrpc.SchemaLogServiceBlockingStub, R> call) {
+        BrokerId leader = brokerOf(topic.leaderOf(0));
+        Channel channel = channels.apply(leader)
+                .orElseThrow(() -> RegistryFault.STORE.because("the address of broker " + leader + " is not known"));
+        try {
+            return call.apply(SchemaLogServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(ANSWER_MS_MAX, TimeUnit.MILLISECONDS));
+        } catch (StatusRuntimeException failed) {
+            throw RegistryFault.STORE.because("broker " + leader + ", which leads " + InternalTopic.SCHEMAS.topicName()
+                    + ", failed with " + GrpcErrors.of(failed));
+        }
+    }
+
+    private static BrokerId brokerOf(Destination location) {
+        return switch (location) {
+            case Destination.Found(BrokerId broker) -> broker;
+            case Destination.Missing(ErrorCode code, String message) ->
+                throw (code.isRetriable() ? RegistryFault.STORE : RegistryFault.NOT_PERMITTED).because(message);
+        };
+    }
+}

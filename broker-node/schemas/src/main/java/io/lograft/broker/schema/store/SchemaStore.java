@@ -1,0 +1,201 @@
+package io.lograft.broker.schema.store;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.schema.registry.RegistryDecision;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.proto.v1.AppendSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogResponse;
+import io.lograft.proto.v1.SchemaLogPlace;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker's copy of the registry, and its way to change it. A change is decided on the records up to some offset, and
+ * appended as one batch at exactly that offset. If another broker came first, it is decided again. So no broker is
+ * elected to write, and no id is given twice. Safe for use by several threads.
+ */
+public final class SchemaStore {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaStore.class);
+
+    /** Outlasts the election of a leader, and ends before the 30 s that Confluent's clients wait. */
+    private static final long PATIENCE_MS = 10_000;
+
+    private record Copy(RegistryImage image, SchemaLogPlace place) {}
+
+    private static final Copy NOTHING = new Copy(RegistryImage.EMPTY, SchemaLogPlace.getDefaultInstance());
+
+    private final SchemaLog log;
+    private final Clock clock;
+    private final ReentrantLock reading = new ReentrantLock(true);
+    private final ReentrantLock writing = new ReentrantLock(true);
+
+    /** Counts the confirmed reads that have begun. */
+    private final AtomicLong begunReads = new AtomicLong();
+
+    /** The number of the last one that has succeeded. Guarded by {@code reading}. */
+    private long lastConfirmedRead;
+
+    private volatile Copy copy = NOTHING;
+
+    public SchemaStore(SchemaLog log, Clock clock) {
+        this.log = log;
+        this.clock = clock;
+    }
+
+    /** What this broker has read. It never blocks, and may lack the last second's changes through other brokers. */
+    public RegistryImage image() {
+        return copy.image();
+    }
+
+    /** An image with every change that was acknowledged before this call. Blocks, and callers share a read. */
+    public RegistryImage current() {
+        long begunBefore = begunReads.get();
+        long untilMs = clock.nowMs() + PATIENCE_MS;
+        return repeating(
+                untilMs,
+                () -> holding(reading, untilMs, () -> {
+                    if (lastConfirmedRead <= begunBefore) {
+                        long number = begunReads.incrementAndGet();
+                        readToEnd(ReadSchemaLogRequest.newBuilder().setIsConfirmed(true));
+                        lastConfirmedRead = number;
+                    }
+                    return image();
+                }));
+    }
+
+    /** Makes one attempt to read what is new. To be called regularly. */
+    public void follow() {
+        try {
+            var unused = catchUp(clock.nowMs() + PATIENCE_MS);
+        } catch (RegistryException away) {
+            // The next request that needs the newest state reports this to its client.
+            LOG.debug("cannot read the newest schemas: {}", away.getMessage());
+        }
+    }
+
+    /** Returns the answer once the decision's records are committed. The rule may be asked several times. */
+    public <T> T change(Function<RegistryImage, RegistryDecision<T>> rule) {
+        Change<T> change = new Change<>(rule, current());
+        if (!change.decision.records().isEmpty()) {
+            long untilMs = clock.nowMs() + PATIENCE_MS;
+            var unused = holding(writing, untilMs, () -> repeating(untilMs, () -> change.attempt(untilMs)));
+            follow();
+        }
+        return change.decision.answer();
+    }
+
+    /** One change on its way into the log. */
+    private final class Change<T> {
+        private final Function<RegistryImage, RegistryDecision<T>> rule;
+        private RegistryImage decidedOn;
+        private RegistryDecision<T> decision;
+        private boolean wasSent;
+
+        Change(Function<RegistryImage, RegistryDecision<T>> rule, RegistryImage image) {
+            this.rule = rule;
+            this.decidedOn = image;
+            this.decision = rule.apply(image);
+        }
+
+        /** Returns the number of records that it has appended. */
+        @SuppressWarnings("ReferenceEquality") // An image without new records is the same object.
+        int attempt(long untilMs) {
+            log.awaitTurn();
+            Copy now = catchUp(untilMs);
+            // An append whose answer was lost may have succeeded. Deciding again would refuse a deletion.
+            if (wasSent && decision.records().stream().allMatch(now.image()::has)) {
+                return endTurn();
+            }
+            if (now.image() != decidedOn) {
+                decideAgain(now.image());
+            }
+            if (decision.records().isEmpty()) {
+                return endTurn();
+            }
+            wasSent = true;
+            AppendSchemaLogRequest.Builder batch =
+                    AppendSchemaLogRequest.newBuilder().setOffset(now.place().getOffset());
+            decision.records().forEach(record -> batch.addEntries(RegistryCodec.encode(record)));
+            log.append(batch.build());
+            return batch.getEntriesCount();
+        }
+
+        private void decideAgain(RegistryImage image) {
+            try {
+                decision = rule.apply(image);
+                decidedOn = image;
+            } catch (RegistryException refused) {
+                endTurn();
+                throw refused;
+            }
+        }
+
+        private int endTurn() {
+            try {
+                log.append(AppendSchemaLogRequest.getDefaultInstance());
+            } catch (RegistryException away) {
+                LOG.debug("the turn to write schemas will end by its timeout: {}", away.getMessage());
+            }
+            return 0;
+        }
+    }
+
+    private Copy catchUp(long untilMs) {
+        return holding(reading, untilMs, () -> readToEnd(ReadSchemaLogRequest.newBuilder()));
+    }
+
+    /** Publishes only at the end, because the middle of a compacted log is no state that the registry ever had. */
+    private Copy readToEnd(ReadSchemaLogRequest.Builder request) {
+        Copy read = copy;
+        ReadSchemaLogResponse page;
+        do {
+            page = log.read(request.setFrom(read.place()).build());
+            RegistryImage before = page.getIsRestart() ? RegistryImage.EMPTY : read.image();
+            read = new Copy(
+                    before.apply(page.getEntriesList().stream()
+                            .map(RegistryCodec::decode)
+                            .toList()),
+                    page.getNext());
+        } while (!page.getIsLast());
+        copy = read;
+        return read;
+    }
+
+    private <T> T repeating(long untilMs, Supplier<T> attempt) {
+        for (int failureCount = 1; ; failureCount++) {
+            try {
+                return attempt.get();
+            } catch (RegistryException failed) {
+                if (failed.fault() != RegistryFault.STORE || clock.nowMs() >= untilMs) {
+                    throw failed;
+                }
+                log.pause(failureCount);
+            }
+        }
+    }
+
+    private <T> T holding(ReentrantLock lock, long untilMs, Supplier<T> work) {
+        try {
+            if (!lock.tryLock(untilMs - clock.nowMs(), TimeUnit.MILLISECONDS)) {
+                throw RegistryFault.TIMEOUT.because(
+                        "earlier requests have kept the registry busy for " + PATIENCE_MS + " ms; try again");
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw RegistryFault.TIMEOUT.because("the broker is stopping");
+        }
+        try {
+            return work.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.lograft.broker.schema.store;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets the brokers that write schemas take turns. Without them the leader's own writes would always come first, as it
+ * learns of each commit before the others do. Safe for use by several threads.
+ */
+final class WriterTurns {
+    /** A writer that has died holds up the others this long. One that is only slow has to decide again. */
+    private static final long TURN_MS_MAX = 500;
+
+    private CompletableFuture<Void> lastEnd = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> presentEnd = lastEnd;
+
+    /** Completes when the caller's turn begins. */
+    synchronized CompletableFuture<Void> next() {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        CompletableFuture<Void> begin =
+                lastEnd.thenRun(() -> presentEnd = end.completeOnTimeout(null, TURN_MS_MAX, TimeUnit.MILLISECONDS));
+        lastEnd = end;
+        return begin;
+    }
+
+    void endPresent() {
+        presentEnd.complete(null);
+    }
+}

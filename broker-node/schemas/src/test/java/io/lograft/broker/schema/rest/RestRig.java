@@ -1,0 +1,134 @@
+package io.lograft.broker.schema.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.lograft.access.Names;
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.http.UnreadResponses;
+import io.lograft.broker.http.WebRequest;
+import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.service.RegistryChanges;
+import io.lograft.broker.schema.service.RegistryReads;
+import io.lograft.broker.schema.service.SchemaWork;
+import io.lograft.broker.schema.store.ModelSchemaLog;
+import io.lograft.broker.schema.store.SchemaStore;
+import java.net.InetAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One broker's REST API over a log in memory. Bodies are written with single quotes. */
+public final class RestRig {
+    public final ModelSchemaLog log;
+    public final SchemaStore store;
+    final TestAccess access;
+    private final RestFront front;
+    private String user = "admin";
+
+    /** A response. */
+    public record Reply(int status, String body) {
+        JsonObject json() {
+            return JsonParser.parseString(body).getAsJsonObject();
+        }
+
+        public int number(String field) {
+            assertThat(json().has(field)).as("%s in %s", field, body).isTrue();
+            return json().get(field).getAsInt();
+        }
+
+        int errorCode() {
+            assertThat(Integer.toString(number("error_code"))).startsWith(Integer.toString(status));
+            return number("error_code");
+        }
+
+        String quoted() {
+            return body.replace('"', '\'');
+        }
+    }
+
+    public RestRig() {
+        this(new ModelSchemaLog(), SecurityMode.OPEN);
+    }
+
+    RestRig(ModelSchemaLog log, SecurityMode mode) {
+        this.log = log;
+        access = new TestAccess(mode);
+        access.put();
+        store = new SchemaStore(log, log);
+        SchemaWork work = new SchemaWork(new ParsedSchemas(), Runnable::run);
+        front = new RestFront(
+                new RegistryReads(store, work),
+                new RegistryChanges(store, work, Optional::empty),
+                request -> {
+                    if (user.isEmpty()) {
+                        throw RefusedException.unauthenticated("sign in");
+                    }
+                    return user.equals(Names.ANONYMOUS)
+                            ? new Caller(access.gatekeeper, Identity.anonymous("10.0.0.1"), "", "Test", false)
+                            : access.caller(user, "");
+                },
+                new UnreadResponses(Budgets.ofHeap(256 << 20)));
+    }
+
+    /** The empty name is refused at the sign-in. */
+    RestRig as(String name) {
+        user = name;
+        return this;
+    }
+
+    /** An Avro record with an int field for each name. One with a question mark has a default. */
+    public static String recordWith(String... fields) {
+        return Stream.of(fields)
+                .map(name -> "{'name':'" + name.replace("?", "") + "','type':'int'"
+                        + (name.endsWith("?") ? ",'default':0}" : "}"))
+                .collect(Collectors.joining(",", "{'type':'record','name':'Order','fields':[", "]}"));
+    }
+
+    /** A request's body. {@code more} has further fields, each after a comma. */
+    public static String body(String schema, String more) {
+        return "{'schema':'" + schema.replace("'", "\\'") + "'" + more + "}";
+    }
+
+    public Reply register(String subject, String schema) {
+        return register(subject, schema, "");
+    }
+
+    public Reply register(String subject, String schema, String more) {
+        return ask("POST /subjects/" + subject + "/versions", body(schema, more));
+    }
+
+    public Reply ask(String line) {
+        return ask(line, "");
+    }
+
+    public Reply ask(String line, String body) {
+        return ask(line, body, Map.of("content-type", List.of("application/vnd.schemaregistry.v1+json")));
+    }
+
+    Reply ask(String line, String body, Map<String, List<String>> headers) {
+        URI target = URI.create(line.substring(line.indexOf(' ') + 1));
+        InetAddress here = InetAddress.getLoopbackAddress();
+        WebResponse response = front.serve(new WebRequest(
+                line.substring(0, line.indexOf(' ')),
+                target.getPath(),
+                target.getRawPath(),
+                Objects.toString(target.getRawQuery(), ""),
+                headers,
+                body.replace('\'', '"'),
+                new WebRequest.Link(here, here, Optional.empty())));
+        response.onEnd().run();
+        return new Reply(response.status(), response.body());
+    }
+}

@@ -1,0 +1,82 @@
+package io.lograft.broker.schema.store;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.proto.v1.AppendSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogResponse;
+import io.lograft.proto.v1.SchemaLogEntry;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The topic in memory, with a clock that only pauses move. It gives pages of a few records. */
+public class ModelSchemaLog implements SchemaLog, Clock {
+    private static final int PAGE_ENTRIES = 7;
+
+    private final TreeMap<Long, SchemaLogEntry> entries = new TreeMap<>();
+    private long endOffset;
+    private long nowMs;
+    private boolean hasLeader = true;
+
+    public void loseLeader() {
+        hasLeader = false;
+    }
+
+    /** Leaves the newest record of each key. */
+    public void compact() {
+        Set<String> newer = new HashSet<>();
+        entries.descendingMap().values().removeIf(entry -> !newer.add(entry.getKey()));
+    }
+
+    @Override
+    public ReadSchemaLogResponse read(ReadSchemaLogRequest request) {
+        checkLeader();
+        ReadSchemaLogResponse.Builder page = ReadSchemaLogResponse.newBuilder();
+        long nextOffset = request.getFrom().getOffset();
+        for (Map.Entry<Long, SchemaLogEntry> entry : entries.tailMap(nextOffset).entrySet().stream()
+                .limit(PAGE_ENTRIES)
+                .toList()) {
+            page.addEntries(entry.getValue());
+            nextOffset = entry.getKey() + 1;
+        }
+        page.getNextBuilder().setOffset(nextOffset);
+        return page.setIsLast(nextOffset == endOffset).build();
+    }
+
+    @Override
+    public void awaitTurn() {
+        checkLeader();
+    }
+
+    @Override
+    public void append(AppendSchemaLogRequest request) {
+        checkLeader();
+        if (request.getEntriesCount() > 0 && request.getOffset() != endOffset) {
+            throw RegistryFault.STORE.because("the log ends at " + endOffset);
+        }
+        request.getEntriesList().forEach(entry -> entries.put(endOffset++, entry));
+    }
+
+    private void checkLeader() {
+        if (!hasLeader) {
+            throw RegistryFault.STORE.because("the topic has no leader");
+        }
+    }
+
+    @Override
+    public void pause(int failureCount) {
+        nowMs += 250;
+    }
+
+    @Override
+    public long nowMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long wallMs() {
+        return nowMs;
+    }
+}

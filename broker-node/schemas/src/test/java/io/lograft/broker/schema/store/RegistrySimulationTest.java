@@ -1,0 +1,188 @@
+package io.lograft.broker.schema.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.registry.Registration;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.SchemaDeletion;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaVersion;
+import io.lograft.proto.v1.AppendSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogRequest;
+import io.lograft.proto.v1.ReadSchemaLogResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Three brokers run the real store and rules over one log. Before and after each call to the log, another broker may
+ * make a whole request, the log may be compacted, the caller may die, or the call may fail, with its append done, not
+ * done, or done later.
+ */
+class RegistrySimulationTest {
+    private static final int BROKERS = 3;
+    private static final int REQUESTS = 300;
+
+    private static final class Killed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final ModelSchemaLog log = new ModelSchemaLog();
+    private final ParsedSchemas parsed = new ParsedSchemas();
+    private final SchemaStore[] brokers = new SchemaStore[BROKERS];
+    private final Set<Integer> busy = new HashSet<>();
+    private final List<AppendSchemaLogRequest> delayed = new ArrayList<>();
+    private final Map<Integer, String> textsById = new HashMap<>();
+
+    /** What was acknowledged in subjects that nobody deletes. */
+    private final List<SchemaVersion> kept = new ArrayList<>();
+
+    private Random random;
+    private int killCount;
+    private int conflictCount;
+    private int deletionCount;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void noIdIsGivenTwiceAndNoneIsLost(long seed) {
+        random = new Random(seed);
+        IntStream.range(0, BROKERS).forEach(this::restart);
+
+        IntStream.range(0, REQUESTS).forEach(request -> requestAtIdleBroker());
+
+        log.compact();
+        RegistryImage loaded = new SchemaStore(log, log).current();
+        assertThat(kept).hasSizeGreaterThan(REQUESTS / 3).allSatisfy(version -> checkPresent(loaded, version));
+        assertThat(loaded.highestId(".")).isGreaterThanOrEqualTo(Collections.max(textsById.keySet()));
+        assertThat(loaded.allVersions().map(loaded::describe).map(RegistrySimulationTest::subjectAndText))
+                .filteredOn(pair -> pair.startsWith("kept"))
+                .doesNotHaveDuplicates();
+        assertThat(List.of(killCount, conflictCount, deletionCount)).allMatch(count -> count > 5);
+    }
+
+    private static String subjectAndText(SchemaVersion version) {
+        return version.subject() + version.definition().text();
+    }
+
+    private void requestAtIdleBroker() {
+        int broker = random.nextInt(BROKERS);
+        if (!busy.add(broker)) {
+            return;
+        }
+        try {
+            request(brokers[broker]);
+        } catch (Killed killed) {
+            killCount++;
+            restart(broker);
+        } catch (RegistryException refused) {
+            assertThat(refused.fault()).isNotIn(RegistryFault.INVALID_SCHEMA, RegistryFault.NOT_PERMITTED);
+        } finally {
+            busy.remove(broker);
+        }
+    }
+
+    private void request(SchemaStore store) {
+        int kind = random.nextInt(10);
+        SubjectName passing = SubjectName.parse("passing-" + random.nextInt(2));
+        if (kind < 5) {
+            kept.add(register(store, SubjectName.parse("kept-" + random.nextInt(20))));
+        } else if (kind < 7) {
+            register(store, passing);
+        } else if (kind < 9) {
+            store.change(new SchemaDeletion(passing, SchemaDeletion.WHOLE_SUBJECT, false)::decide);
+            store.change(new SchemaDeletion(passing, SchemaDeletion.WHOLE_SUBJECT, true)::decide);
+            deletionCount++;
+        } else if (!kept.isEmpty()) {
+            SchemaVersion acknowledged = kept.getLast();
+            checkPresent(store.current(), acknowledged);
+        }
+    }
+
+    private SchemaVersion register(SchemaStore store, SubjectName subject) {
+        String text = "{\"type\":\"string\",\"number\":" + random.nextInt(200) + "}";
+        Registration registration = new Registration(subject, SchemaDefinition.of("AVRO", text));
+        SchemaVersion version = store.change(image -> registration.decide(image, parsed));
+        assertThat(textsById.computeIfAbsent(version.id(), first -> text)).isEqualTo(text);
+        return version;
+    }
+
+    private static void checkPresent(RegistryImage image, SchemaVersion version) {
+        VersionName name = new VersionName(SubjectName.parse(version.subject()), version.version());
+        assertThat(image.version(name).map(image::describe)).contains(version);
+    }
+
+    private void restart(int broker) {
+        brokers[broker] = new SchemaStore(new FaultyWay(), log);
+    }
+
+    private final class FaultyWay implements SchemaLog {
+        @Override
+        public ReadSchemaLogResponse read(ReadSchemaLogRequest request) {
+            interfere();
+            return log.read(request);
+        }
+
+        /** Turns are only for fairness, so the simulation does without. */
+        @Override
+        public void awaitTurn() {
+            interfere();
+        }
+
+        @Override
+        public void append(AppendSchemaLogRequest request) {
+            interfere();
+            if (random.nextInt(10) == 0) {
+                delayed.add(request);
+                throw RegistryFault.STORE.because("no answer in time");
+            }
+            arrive(request).ifPresent(refusal -> {
+                throw refusal;
+            });
+            interfere();
+        }
+
+        @Override
+        public void pause(int failureCount) {
+            log.pause(failureCount);
+        }
+
+        private Optional<RegistryException> arrive(AppendSchemaLogRequest request) {
+            try {
+                log.append(request);
+                return Optional.empty();
+            } catch (RegistryException conflict) {
+                conflictCount++;
+                return Optional.of(conflict);
+            }
+        }
+
+        private void interfere() {
+            int draw = random.nextInt(200);
+            if (draw < 20) {
+                requestAtIdleBroker();
+            } else if (draw < 30 && !delayed.isEmpty()) {
+                var unused = arrive(delayed.removeLast());
+            } else if (draw >= 30 && draw < 36) {
+                log.compact();
+            } else if (draw >= 36 && draw < 42) {
+                throw RegistryFault.STORE.because("the connection broke");
+            } else if (draw == 42) {
+                throw new Killed();
+            }
+        }
+    }
+}

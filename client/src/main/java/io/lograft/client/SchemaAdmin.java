@@ -1,0 +1,226 @@
+package io.lograft.client;
+
+import io.grpc.MethodDescriptor;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaTransfer;
+import io.lograft.model.SchemaVersion;
+import io.lograft.proto.v1.AlterSchemaConfigRequest;
+import io.lograft.proto.v1.CheckSchemaRequest;
+import io.lograft.proto.v1.CheckSchemaResponse;
+import io.lograft.proto.v1.DeleteSchemaRequest;
+import io.lograft.proto.v1.DescribeSchemaConfigRequest;
+import io.lograft.proto.v1.DescribeSchemaConfigResponse;
+import io.lograft.proto.v1.FindSchemaRequest;
+import io.lograft.proto.v1.ImportSchemasResponse;
+import io.lograft.proto.v1.ListSchemasRequest;
+import io.lograft.proto.v1.RegisterSchemaRequest;
+import io.lograft.proto.v1.SchemaServiceGrpc;
+import io.lograft.wire.WireSchemas;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The cluster's schema registry.
+ *
+ * <pre>{@code
+ * SchemaAdmin schemas = cluster.admin().schemas();
+ * SchemaVersion added = schemas.register("orders-value", SchemaDefinition.of("AVRO", text));
+ * String same = schemas.byId(added.id()).definition().text();
+ * }</pre>
+ *
+ * <p>A subject in a context is written {@code :.CONTEXT:NAME}. May be used by many threads at once. All methods wait for
+ * the answer, and throw {@link LograftException}. A subject, version or id that does not exist gives UNKNOWN_SCHEMA.
+ */
+public final class SchemaAdmin {
+    /** A broker waits this long for the leader of the registry's topic. */
+    private static final Duration BROKER_TIME = Duration.ofSeconds(25);
+
+    private final AdminCalls calls;
+
+    /**
+     * Whether a subject would take a schema.
+     *
+     * @param reasons why it would not
+     * @param warnings changes that are compatible, but give old records another meaning
+     */
+    public record Compatibility(List<String> reasons, List<String> warnings) {
+        public boolean isCompatible() {
+            return reasons.isEmpty();
+        }
+    }
+
+    /**
+     * The settings of a subject or a context, such as {@code compatibility} and {@code mode}.
+     *
+     * @param effective its own, with those of its context and the defaults
+     */
+    public record Config(Map<String, String> own, Map<String, String> effective) {}
+
+    /** Which versions a list has. */
+    public enum Listing {
+        LIVE,
+        WITH_DELETED
+    }
+
+    /** A version is deleted softly first. It is then still served by its id, until it is deleted permanently. */
+    public enum Deletion {
+        SOFT,
+        PERMANENT
+    }
+
+    SchemaAdmin(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Adds a version, or returns the one that has this schema. Throws with INVALID_SCHEMA or INCOMPATIBLE_SCHEMA. */
+    public SchemaVersion register(String subject, SchemaDefinition schema) {
+        RegisterSchemaRequest request = RegisterSchemaRequest.newBuilder()
+                .setSubject(subject)
+                .setContent(WireSchemas.message(schema))
+                .build();
+        return WireSchemas.version(
+                ask(SchemaServiceGrpc.getRegisterSchemaMethod(), request).getVersion());
+    }
+
+    /** The schema with this id in the default context. */
+    public SchemaVersion byId(int id) {
+        return byId(id, "");
+    }
+
+    /** The schema that a record of this subject means by the id. The subject only tells in which context to look. */
+    public SchemaVersion byId(int id, String subject) {
+        return find(FindSchemaRequest.newBuilder().setSubject(subject).setId(id));
+    }
+
+    public SchemaVersion byGuid(String guid) {
+        return find(FindSchemaRequest.newBuilder().setGuid(guid));
+    }
+
+    /** The number may be that of a softly deleted version, or {@link SchemaVersion#LATEST}. */
+    public SchemaVersion version(String subject, int version) {
+        return find(FindSchemaRequest.newBuilder().setSubject(subject).setVersion(version));
+    }
+
+    /** The version that has this schema, or one with the same meaning. */
+    public SchemaVersion lookUp(String subject, SchemaDefinition schema) {
+        return find(FindSchemaRequest.newBuilder().setSubject(subject).setContent(WireSchemas.message(schema)));
+    }
+
+    private SchemaVersion find(FindSchemaRequest.Builder request) {
+        return WireSchemas.version(
+                ask(SchemaServiceGrpc.getFindSchemaMethod(), request.build()).getVersion());
+    }
+
+    /** The newest version of each subject that you may see. Their definitions have only the type and the references. */
+    public List<SchemaVersion> subjects(Listing listing) {
+        return list("", listing);
+    }
+
+    /** A subject's versions, ascending. Their definitions have only the type and the references. */
+    public List<SchemaVersion> versions(String subject, Listing listing) {
+        if (subject.isEmpty()) {
+            throw new LograftException(ErrorCode.UNKNOWN_SCHEMA, "no subject has an empty name");
+        }
+        return list(subject, listing);
+    }
+
+    private List<SchemaVersion> list(String subject, Listing listing) {
+        ListSchemasRequest request = ListSchemasRequest.newBuilder()
+                .setSubject(subject)
+                .setWithDeleted(listing == Listing.WITH_DELETED)
+                .build();
+        return ask(SchemaServiceGrpc.getListSchemasMethod(), request).getVersionsList().stream()
+                .map(WireSchemas::version)
+                .toList();
+    }
+
+    /** Tells whether {@link #register} would find the schema compatible, and changes nothing. */
+    public Compatibility check(String subject, SchemaDefinition schema) {
+        return check(subject, schema, 0);
+    }
+
+    /** Compares the schema with one version, in the direction of the subject's compatibility level. */
+    public Compatibility check(String subject, SchemaDefinition schema, int version) {
+        CheckSchemaResponse answer = ask(
+                SchemaServiceGrpc.getCheckSchemaMethod(),
+                CheckSchemaRequest.newBuilder()
+                        .setSubject(subject)
+                        .setContent(WireSchemas.message(schema))
+                        .setVersion(version)
+                        .build());
+        return new Compatibility(answer.getReasonsList(), answer.getWarningsList());
+    }
+
+    /** The empty subject stands for the default context, and {@code :.CONTEXT:} for another. */
+    public Config config(String subject) {
+        DescribeSchemaConfigResponse answer = ask(
+                SchemaServiceGrpc.getDescribeSchemaConfigMethod(),
+                DescribeSchemaConfigRequest.newBuilder().setSubject(subject).build());
+        return new Config(answer.getOwnMap(), answer.getEffectiveMap());
+    }
+
+    /** Changes the named settings. One with an empty value is removed. */
+    public void configure(String subject, Map<String, String> settings) {
+        configure(AlterSchemaConfigRequest.newBuilder(), subject, settings);
+    }
+
+    /** The same, but it enters the mode IMPORT even if there are versions already. */
+    public void forceConfig(String subject, Map<String, String> settings) {
+        configure(AlterSchemaConfigRequest.newBuilder().setForce(true), subject, settings);
+    }
+
+    private void configure(AlterSchemaConfigRequest.Builder request, String subject, Map<String, String> settings) {
+        request.getConfigBuilder().setSubject(subject).putAllSettings(settings);
+        ask(SchemaServiceGrpc.getAlterSchemaConfigMethod(), request.build());
+    }
+
+    /** Returns the numbers of the deleted versions. Throws with UNSAFE_CHANGE if another schema refers to one. */
+    public List<Integer> deleteSubject(String subject, Deletion deletion) {
+        return delete(subject, 0, deletion);
+    }
+
+    /** The same for one version, which may be {@link SchemaVersion#LATEST}. */
+    public int deleteVersion(String subject, int version, Deletion deletion) {
+        if (version == 0) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, "versions count from 1");
+        }
+        // A call that is repeated after a lost answer must not delete the version before it as well.
+        int number = version == SchemaVersion.LATEST ? latest(subject, deletion) : version;
+        return delete(subject, number, deletion).get(0);
+    }
+
+    private int latest(String subject, Deletion deletion) {
+        List<SchemaVersion> all = versions(subject, deletion == Deletion.SOFT ? Listing.LIVE : Listing.WITH_DELETED);
+        return all.get(all.size() - 1).version();
+    }
+
+    private List<Integer> delete(String subject, int version, Deletion deletion) {
+        DeleteSchemaRequest request = DeleteSchemaRequest.newBuilder()
+                .setSubject(subject)
+                .setVersion(version)
+                .setPermanent(deletion != Deletion.SOFT)
+                .build();
+        return ask(SchemaServiceGrpc.getDeleteSchemaMethod(), request).getVersionsList();
+    }
+
+    /**
+     * Stores the content of another registry with its ids. A repeated call changes nothing. Throws with
+     * POLICY_VIOLATION if an id has another schema here. Some of the versions before it may be stored then.
+     */
+    public SchemaTransfer.Outcome importAll(SchemaTransfer transfer) {
+        SchemaTransfer.Outcome outcome = SchemaTransfer.Outcome.NOTHING;
+        for (SchemaTransfer part : transfer.inParts()) {
+            ImportSchemasResponse answer = ask(SchemaServiceGrpc.getImportSchemasMethod(), WireSchemas.message(part));
+            outcome = outcome.plus(new SchemaTransfer.Outcome(answer.getChangedCount(), answer.getNotesList()));
+        }
+        return outcome;
+    }
+
+    private <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
+        return AdminCalls.join(
+                calls.callLongRunning(AdminCalls.always(method, request), BROKER_TIME, Function.identity()));
+    }
+}
