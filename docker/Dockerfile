@@ -28,11 +28,11 @@ WORKDIR /var/lib/lograft
 VOLUME /var/lib/lograft
 
 ENV PATH=/opt/lograft/bin:/opt/lograft/java/bin:$PATH \
-    LOGRAFT_LISTENERS=grpc://:7400,raft://:7401,http://:7402,kafka://:9092 \
+    LOGRAFT_LISTENERS=grpc://:7400,raft://:7401,http://:7402,kafka://:9092,registry://:8081 \
     LOGRAFT_LOG_DIRS=/var/lib/lograft/log \
     LOGRAFT_METADATA_DIR=/var/lib/lograft/metadata
 
-EXPOSE 7400 7401 7402 9092
+EXPOSE 7400 7401 7402 8081 9092
 # The first success ends the start period, so a long one costs a fast machine nothing.
 HEALTHCHECK --interval=2s --timeout=30s --start-period=15m --retries=12 CMD ["lograft", "ready"]
 ENTRYPOINT ["lograft"]

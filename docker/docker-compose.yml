@@ -5,6 +5,8 @@
 # For Kafka's clients they are localhost:9092, :9093 and :9094 on the host, and broker-1:9092 and so on inside: brokers have a
 # listener for each side, and tell a client the addresses of the side that it came by.
 #
+# The schema registry is at http://localhost:7404, :7414 and :7424 on the host, and at http://broker-1:8081 and so on inside.
+#
 #   docker compose -f docker/docker-compose.yml up --wait
 #   bin/lograft cluster health
 #
@@ -63,7 +65,7 @@ x-broker: &broker
 
 x-environment: &environment
   LOGRAFT_METADATA_VOTERS: 1@broker-1:7401,2@broker-2:7401,3@broker-3:7401
-  LOGRAFT_LISTENERS: grpc://:7400,raft://:7401,http://:7402,kafka://:9092,kafka://:19092
+  LOGRAFT_LISTENERS: grpc://:7400,raft://:7401,http://:7402,kafka://:9092,kafka://:19092,registry://:8081
   LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE: ${CONSOLE_CHANGES:-}
   # For the entrypoint, with CONSOLE_PORT: where the host has the ports.
   PUBLISHED_AT: ${PUBLISH_ADDRESS:-127.0.0.1}
@@ -92,6 +94,7 @@ services:
       - "${BROKER_1_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7400}:7400"
       - "${BROKER_1_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7402}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_KAFKA_PORT:-9092}:19092"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_1_REGISTRY_PORT:-7404}:8081"
     volumes: ["broker-1:/var/lib/lograft", "keys:/keys:ro"]
   broker-2:
     <<: *broker
@@ -106,6 +109,7 @@ services:
       - "${BROKER_2_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7410}:7400"
       - "${BROKER_2_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7412}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_KAFKA_PORT:-9093}:19092"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_2_REGISTRY_PORT:-7414}:8081"
     volumes: ["broker-2:/var/lib/lograft", "keys:/keys:ro"]
   broker-3:
     <<: *broker
@@ -120,6 +124,7 @@ services:
       - "${BROKER_3_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7420}:7400"
       - "${BROKER_3_HTTP_PORT:-${PUBLISH_ADDRESS:-127.0.0.1}:7422}:7402"
       - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_KAFKA_PORT:-9094}:19092"
+      - "${PUBLISH_ADDRESS:-127.0.0.1}:${BROKER_3_REGISTRY_PORT:-7424}:8081"
     volumes: ["broker-3:/var/lib/lograft", "keys:/keys:ro"]
 
   # Makes the authority once, and gives each broker its own files alone.

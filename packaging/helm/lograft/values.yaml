@@ -83,6 +83,8 @@ ports:
   http: 7402
   kafka: 9092
   externalKafka: 9094
+  # The schema registry, for clients inside Kubernetes.
+  registry: 8081
 
 # For clients outside Kubernetes: one service to bootstrap, and one for each broker.
 external:

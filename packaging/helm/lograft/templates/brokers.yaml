@@ -84,7 +84,7 @@ spec:
             # The image has variables for these three, which would win over the file.
             - name: LOGRAFT_LISTENERS
               value: grpc://:{{ $ports.grpc }},raft://:{{ $ports.raft }},http://:{{ $ports.http }},kafka://:{{ $ports.kafka }}
-                {{- if .Values.external.enabled }},kafka://:{{ $ports.externalKafka }}{{ end }}
+                {{- if .Values.external.enabled }},kafka://:{{ $ports.externalKafka }}{{ end }},registry://:{{ $ports.registry }}
             - {name: LOGRAFT_LOG_DIRS, value: /var/lib/lograft/log}
             - {name: LOGRAFT_METADATA_DIR, value: /var/lib/lograft/metadata}
             # A restarted broker has a new address. The JDK and gRPC would each remember the old one for 30 seconds.
@@ -108,6 +108,7 @@ spec:
             - {name: raft, containerPort: {{ $ports.raft }}}
             - {name: http, containerPort: {{ $ports.http }}}
             - {name: kafka, containerPort: {{ $ports.kafka }}}
+            - {name: registry, containerPort: {{ $ports.registry }}}
             {{- if .Values.external.enabled }}
             - {name: kafka-external, containerPort: {{ $ports.externalKafka }}}
             {{- end }}

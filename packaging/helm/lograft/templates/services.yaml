@@ -12,6 +12,7 @@ spec:
     - {name: grpc, port: {{ $ports.grpc }}}
     - {name: http, port: {{ $ports.http }}}
     - {name: kafka, port: {{ $ports.kafka }}}
+    - {name: registry, port: {{ $ports.registry }}}
 ---
 # Gives each pod its name. Brokers must find each other before they can be ready.
 apiVersion: v1
@@ -29,3 +30,4 @@ spec:
     - {name: raft, port: {{ $ports.raft }}}
     - {name: http, port: {{ $ports.http }}}
     - {name: kafka, port: {{ $ports.kafka }}}
+    - {name: registry, port: {{ $ports.registry }}}

@@ -93,6 +93,7 @@ class DockerComposeTest {
             cluster.withEnv("BROKER_" + broker + "_PORT", Integer.toString(port + 10 * (broker - 1)));
             cluster.withEnv("BROKER_" + broker + "_HTTP_PORT", Integer.toString(port + 10 * (broker - 1) + 2));
             cluster.withEnv("BROKER_" + broker + "_KAFKA_PORT", Integer.toString(port + 10 * (broker - 1) + 3));
+            cluster.withEnv("BROKER_" + broker + "_REGISTRY_PORT", Integer.toString(port + 10 * (broker - 1) + 6));
             cluster.waitingFor(name, new UntilHealthy());
         }
         // An address may stand before the port.
@@ -115,7 +116,7 @@ class DockerComposeTest {
             String ports = Shell.inRoot()
                     .run(COMMAND_MAX, "docker", "port", container(broker).getContainerId())
                     .orFail();
-            assertThat(ports.lines()).hasSize(3).allMatch(line -> line.contains("-> 127.0.0.1:"));
+            assertThat(ports.lines()).hasSize(4).allMatch(line -> line.contains("-> 127.0.0.1:"));
         }
     }
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LAUNCHER = Shell.ROOT.resolve("bin/lograft").toString();
-    private static final String IMAGE_LISTENERS = "grpc://:7400,raft://:7401,http://:7402,kafka://:9092";
+    private static final String IMAGE_LISTENERS =
+            "grpc://:7400,raft://:7401,http://:7402,kafka://:9092,registry://:8081";
 
     @TempDir
     Path directory;

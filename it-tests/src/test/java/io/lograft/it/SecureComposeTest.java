@@ -29,7 +29,8 @@ class SecureComposeTest {
             int own = port + 10 * (broker - 1);
             shell = shell.with("BROKER_" + broker + "_PORT", "" + own)
                     .with("BROKER_" + broker + "_HTTP_PORT", "" + (own + 2))
-                    .with("BROKER_" + broker + "_KAFKA_PORT", "" + (own + 3));
+                    .with("BROKER_" + broker + "_KAFKA_PORT", "" + (own + 3))
+                    .with("BROKER_" + broker + "_REGISTRY_PORT", "" + (own + 4));
         }
         try {
             compose("--profile secure up --wait --force-recreate");

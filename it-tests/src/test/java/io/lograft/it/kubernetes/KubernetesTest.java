@@ -68,13 +68,13 @@ class KubernetesTest {
                 {"metadata": {"name": "source"}, "stringData": {"client.properties": "security.protocol=SSL"}}
                 """);
         Path values = Files.writeString(directory.resolve("values.yaml"), """
-                ports: {grpc: %d, raft: %d, http: %d, kafka: %d, externalKafka: %d}
+                ports: {grpc: %d, raft: %d, http: %d, kafka: %d, externalKafka: %d, registry: %d}
                 external: {enabled: true, bootstrapHost: lograft.outside.test, brokerHost: "lograft-{id}.outside.test"}
                 extraSecrets: [source]
                 settings: {log.retention.ms: 259200000, offsets.topic.num.partitions: 4}
                 minReadySeconds: 3
                 """.formatted(
-                        grpc, FreePorts.one(), FreePorts.one(), kafka, externalKafka));
+                        grpc, FreePorts.one(), FreePorts.one(), kafka, externalKafka, FreePorts.one()));
         plane.helm("install", "lograft", CHART, "--values", values.toString()).orFail();
         awaitRollout(3);
     }
