@@ -314,6 +314,7 @@ type MirrorSummary = {
   state: string;
   source: string;
   configFile: string;
+  schemaRegistry: string;
   topicPatterns: string[];
   excludedTopicPatterns: string[];
   groupPatterns: string[];

@@ -15,6 +15,7 @@ import io.lograft.cli.profile.ProfileStore;
 import io.lograft.cli.queue.QueueCommands;
 import io.lograft.cli.quickstart.QuickstartCommand;
 import io.lograft.cli.remote.StorageCommand;
+import io.lograft.cli.schema.SchemaCommand;
 import io.lograft.cli.security.SecurityCommand;
 import io.lograft.cli.storage.PartitionCommand;
 import io.lograft.cli.transaction.TransactionCommand;
@@ -128,6 +129,7 @@ public final class Main implements Callable<Integer> {
         nouns.put("consume", ConsumeCommand::new);
         nouns.put("group", GroupCommand::new);
         nouns.put("queue", QueueCommands::new);
+        nouns.put("schema", SchemaCommand::new);
         nouns.put("client", ClientCommand::new);
         nouns.put("transaction", TransactionCommand::new);
         nouns.put("mirror", MirrorCommand::new);

@@ -41,7 +41,8 @@ final class RestoreCommands {
             int aclCount,
             int quotaCount,
             int groupCount,
-            int queueCount) {}
+            int queueCount,
+            int schemaCount) {}
 
     private record TopicRow(
             String name,
@@ -186,7 +187,8 @@ final class RestoreCommands {
                 contents.aclCount(),
                 contents.quotaCount(),
                 contents.groupCount(),
-                contents.queueCount());
+                contents.queueCount(),
+                contents.schemaCount());
     }
 
     private static void print(String source, BackupContents contents, ResultStream out) {
@@ -199,6 +201,9 @@ final class RestoreCommands {
                 .map(saved -> "offsets, saved " + ago(saved) + ": " + Amount.of(contents.groupCount(), "group") + ", "
                         + Amount.of(contents.queueCount(), "queue"))
                 .orElse("no offsets were saved"));
+        if (contents.schemaCount() > 0) {
+            out.println("schema registry: " + Amount.of(contents.schemaCount(), "schema"));
+        }
         out.print(table(contents.topics()));
         List<String> empty = contents.topics().stream()
                 .filter(topic -> topic.newestEnd().isEmpty())

@@ -91,6 +91,7 @@ public final class MirrorAdmin {
                 .setOptions(MirrorOptions.newBuilder()
                         .setSource(mirror.source())
                         .setConfigFile(mirror.configFile())
+                        .setSchemaRegistryUrl(mirror.schemaRegistry())
                         .addAllTopics(mirror.topics())
                         .addAllExcludedTopics(mirror.excludedTopics())
                         .addAllGroups(mirror.groups())
@@ -224,7 +225,8 @@ public final class MirrorAdmin {
                         options.getExcludedTopicsList(),
                         options.getGroupsList(),
                         options.getThrottleBytesPerSecond(),
-                        options.getKeep() ? Set.of(NewMirror.Feature.KEEP) : Set.of()),
+                        options.getKeep() ? Set.of(NewMirror.Feature.KEEP) : Set.of(),
+                        options.getSchemaRegistryUrl()),
                 status.getState(),
                 partitions(status.getPartitionsList()),
                 upkeep.getGroupCount(),

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param topics regular expressions for whole names, as are the next two; empty for all
  * @param groups empty for all
  * @param throttleBytesPerSecond the most that each broker fetches; 0 for no limit
+ * @param schemaRegistry the URL of the source's schema registry; empty if no schemas are to be copied
  */
 public record NewMirror(
         String name,
@@ -26,7 +27,8 @@ public record NewMirror(
         List<String> excludedTopics,
         List<String> groups,
         long throttleBytesPerSecond,
-        Set<Feature> features) {
+        Set<Feature> features,
+        String schemaRegistry) {
 
     /** What a mirror does only on request. */
     public enum Feature {
@@ -48,10 +50,27 @@ public record NewMirror(
         if (source.contains("@")) {
             throw new IllegalArgumentException("the source is HOST:PORT; a login belongs in its client.properties");
         }
+        if (schemaRegistry.contains("@")) {
+            throw new IllegalArgumentException(
+                    "the login for the schema registry belongs in the source's client.properties");
+        }
         topics = List.copyOf(topics);
         excludedTopics = List.copyOf(excludedTopics);
         groups = List.copyOf(groups);
         features = Set.copyOf(features);
+    }
+
+    /** A mirror that copies no schemas. */
+    public NewMirror(
+            String name,
+            String source,
+            String configFile,
+            List<String> topics,
+            List<String> excludedTopics,
+            List<String> groups,
+            long throttleBytesPerSecond,
+            Set<Feature> features) {
+        this(name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, features, "");
     }
 
     /** A mirror of all topics and groups. */
@@ -60,30 +79,56 @@ public record NewMirror(
     }
 
     public NewMirror withConfigFile(String file) {
-        return new NewMirror(name, source, file, topics, excludedTopics, groups, throttleBytesPerSecond, features);
+        return new NewMirror(
+                name, source, file, topics, excludedTopics, groups, throttleBytesPerSecond, features, schemaRegistry);
     }
 
     public NewMirror withTopics(List<String> patterns) {
         return new NewMirror(
-                name, source, configFile, patterns, excludedTopics, groups, throttleBytesPerSecond, features);
+                name,
+                source,
+                configFile,
+                patterns,
+                excludedTopics,
+                groups,
+                throttleBytesPerSecond,
+                features,
+                schemaRegistry);
     }
 
     public NewMirror withExcludedTopics(List<String> patterns) {
-        return new NewMirror(name, source, configFile, topics, patterns, groups, throttleBytesPerSecond, features);
+        return new NewMirror(
+                name, source, configFile, topics, patterns, groups, throttleBytesPerSecond, features, schemaRegistry);
     }
 
     public NewMirror withGroups(List<String> patterns) {
         return new NewMirror(
-                name, source, configFile, topics, excludedTopics, patterns, throttleBytesPerSecond, features);
+                name,
+                source,
+                configFile,
+                topics,
+                excludedTopics,
+                patterns,
+                throttleBytesPerSecond,
+                features,
+                schemaRegistry);
     }
 
     public NewMirror withThrottle(long bytesPerSecond) {
-        return new NewMirror(name, source, configFile, topics, excludedTopics, groups, bytesPerSecond, features);
+        return new NewMirror(
+                name, source, configFile, topics, excludedTopics, groups, bytesPerSecond, features, schemaRegistry);
+    }
+
+    /** Each schema of this registry is copied with its id, before the records that use it. */
+    public NewMirror withSchemaRegistry(String url) {
+        return new NewMirror(
+                name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, features, url);
     }
 
     public NewMirror with(Feature feature) {
         Set<Feature> more = new HashSet<>(features);
         more.add(feature);
-        return new NewMirror(name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, more);
+        return new NewMirror(
+                name, source, configFile, topics, excludedTopics, groups, throttleBytesPerSecond, more, schemaRegistry);
     }
 }

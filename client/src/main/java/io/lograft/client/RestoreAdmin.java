@@ -78,7 +78,20 @@ public final class RestoreAdmin {
             int aclCount,
             int quotaCount,
             int groupCount,
-            int queueCount) {}
+            int queueCount,
+            int schemaCount) {
+        public BackupContents(
+                Instant metadataSaved,
+                Optional<Instant> offsetsSaved,
+                List<RestoredTopic> topics,
+                int userCount,
+                int aclCount,
+                int quotaCount,
+                int groupCount,
+                int queueCount) {
+            this(metadataSaved, offsetsSaved, topics, userCount, aclCount, quotaCount, groupCount, queueCount, 0);
+        }
+    }
 
     /**
      * The outcome or the plan of a cluster's restore.
@@ -218,7 +231,8 @@ public final class RestoreAdmin {
                 answer.getAclCount(),
                 answer.getQuotaCount(),
                 answer.getGroupCount(),
-                answer.getQueueCount());
+                answer.getQueueCount(),
+                answer.getSchemaCount());
     }
 
     private static RestoredTopic topic(RestorableTopic topic) {

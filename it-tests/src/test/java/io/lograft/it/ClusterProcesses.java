@@ -270,7 +270,7 @@ public final class ClusterProcesses implements AfterEachCallback {
         deleteTree(logDirectory(id));
     }
 
-    static void deleteTree(Path root) {
+    public static void deleteTree(Path root) {
         try (Stream<Path> files = Files.walk(root)) {
             files.sorted((left, right) -> right.compareTo(left)).forEach(ClusterProcesses::delete);
         } catch (IOException e) {

@@ -44,6 +44,13 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
     private String configFile = "";
 
     @Option(
+            names = "--schema-registry",
+            paramLabel = "URL",
+            description =
+                    "The source's schema registry. Each schema is copied with its id, before the records that use it.")
+    private String schemaRegistry = "";
+
+    @Option(
             names = "--topic",
             paramLabel = "PATTERN",
             description = "Copy these topics; may be repeated. Default: all.")
@@ -126,7 +133,15 @@ final class CreateMirrorCommand extends MirrorCommand.MirrorVerb {
                 });
         try {
             return new NewMirror(
-                    name, source.replace(" ", ""), configFile, topics, excluded, groups, throttle, features);
+                    name,
+                    source.replace(" ", ""),
+                    configFile,
+                    topics,
+                    excluded,
+                    groups,
+                    throttle,
+                    features,
+                    schemaRegistry);
         } catch (IllegalArgumentException wrong) {
             throw wrongUsage(wrong.getMessage());
         }

@@ -88,6 +88,9 @@ public final class MirrorCommand extends NounCommand {
             MirrorDescription mirror = cluster.admin().mirrors().describe(name);
             return Result.of(MirrorJson.of(mirror), out -> {
                 out.println("mirror " + name + " from " + mirror.options().source() + ": " + mirror.state());
+                if (!mirror.options().schemaRegistry().isEmpty()) {
+                    out.println("schemas come from " + mirror.options().schemaRegistry());
+                }
                 mirror.offsetsAge()
                         .ifPresent(age -> out.println("the offsets of " + Amount.of(mirror.groupCount(), "group")
                                 + " were copied " + Amount.ofSeconds(age.toSeconds()) + " ago"));

@@ -57,6 +57,9 @@ class SecureClusterTest {
     class DeadLetterTopics extends DeadLetterCases {}
 
     @Nested
+    class Schemas extends SchemaCases {}
+
+    @Nested
     class NamedProducers extends ProducerNameCases {}
 
     @Nested

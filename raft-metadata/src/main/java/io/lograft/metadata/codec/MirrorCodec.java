@@ -136,6 +136,7 @@ final class MirrorCodec {
                 .setSource(mirror.source().address())
                 .setConfigFile(mirror.source().configFile())
                 .setSourceClusterId(mirror.source().clusterId())
+                .setSchemaRegistryUrl(mirror.source().registryUrl())
                 .addAllTopics(mirror.selection().topics())
                 .addAllExcludedTopics(mirror.selection().excludedTopics())
                 .addAllGroups(mirror.selection().groups())
@@ -148,7 +149,11 @@ final class MirrorCodec {
     static Mirror mirror(StoredMirror stored) {
         return new Mirror(
                 stored.getName(),
-                new Mirror.Source(stored.getSource(), stored.getConfigFile(), stored.getSourceClusterId()),
+                new Mirror.Source(
+                        stored.getSource(),
+                        stored.getConfigFile(),
+                        stored.getSourceClusterId(),
+                        stored.getSchemaRegistryUrl()),
                 new Mirror.Selection(stored.getTopicsList(), stored.getExcludedTopicsList(), stored.getGroupsList()),
                 stored.getThrottleBytesPerSecond(),
                 stored.getKeepsRecords(),

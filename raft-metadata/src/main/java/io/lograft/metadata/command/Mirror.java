@@ -22,8 +22,13 @@ public record Mirror(
      * @param address {@code HOST:PORT} of Kafka's protocol, several with commas between
      * @param configFile the name of a file in {@code mirror.config.dir}; empty for none
      * @param clusterId the id that it had when the mirror was created
+     * @param registryUrl of its schema registry, several with commas between; empty if no schemas are copied
      */
-    public record Source(String address, String configFile, String clusterId) {}
+    public record Source(String address, String configFile, String clusterId, String registryUrl) {
+        public Source(String address, String configFile, String clusterId) {
+            this(address, configFile, clusterId, "");
+        }
+    }
 
     /** Regular expressions for whole names. An empty list of topics or groups selects all. */
     public record Selection(List<String> topics, List<String> excludedTopics, List<String> groups) {

@@ -12,6 +12,7 @@ import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.metadata.setting.TopicSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ public final class MirrorRules {
             return refusal(
                     ErrorCode.INVALID_REQUEST,
                     mirror.source().address() + " belongs to this cluster, and a cluster cannot mirror itself");
+        }
+        if (!mirror.source().registryUrl().isEmpty() && !InternalTopic.SCHEMAS.isReservedIn(image.metadataVersion())) {
+            return refusal(ErrorCode.UNSUPPORTED_VERSION, InternalTopic.SCHEMAS.refusalBeforeUpgrade());
         }
         Optional<Mirror> present = image.mirrors().named(name);
         if (present.isPresent() && !present.get().equals(mirror)) {

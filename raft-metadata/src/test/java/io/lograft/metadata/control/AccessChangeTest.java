@@ -3,10 +3,13 @@ package io.lograft.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.access.AccessRule;
 import io.lograft.access.BlockedUser;
+import io.lograft.access.Operation;
 import io.lograft.access.Scram;
 import io.lograft.access.StoredPassword;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -34,6 +37,16 @@ class AccessChangeTest {
                         .error())
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(image.access()).isEmpty();
+    }
+
+    @Test
+    void anAclOnASubjectWaitsUntilEveryBrokerCanReadIt() {
+        List<AccessEntry> rule = List.of(AccessRule.allow("alice", Operation.WRITE, "subject:orders-*"));
+        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("cluster", 5)));
+        assertThat(alter(rule, List.of()).reply().error()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+
+        image = image.apply(image.index() + 1, List.of(new MetadataRecord.ClusterRecord("cluster", 6)));
+        assertThat(alter(rule, List.of()).records()).hasSize(1);
     }
 
     @Test

@@ -204,10 +204,10 @@ public final class BrokerNode implements AutoCloseable {
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
         schemas = new NodeRegistry(serviceParts, sharedServices, security, fatal);
-        NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads);
+        NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads, schemas.store());
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
                 .service(sharedServices.state(), sharedServices.replicas(), restores.startBackups(metrics), fatal);
-        mirrors = NodeMirrors.of(serviceParts, sharedServices, fatal);
+        mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), fatal);
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(

@@ -6,10 +6,12 @@ import io.lograft.broker.app.config.MirrorConfig;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.kafka.source.KafkaSourceCluster;
 import io.lograft.broker.mirror.runtime.GrpcMirrorPeers;
 import io.lograft.broker.mirror.runtime.MirrorContext;
 import io.lograft.broker.mirror.runtime.MirrorRuntime;
+import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.broker.service.AccessChanges;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
@@ -18,9 +20,11 @@ import java.util.function.Consumer;
 record NodeMirrors(MirrorRuntime runtime, BindableService service) {
 
     /** To be called before the session starts. */
-    static NodeMirrors of(NodeServices.Parts parts, SharedServices shared, Consumer<Throwable> fatal) {
+    static NodeMirrors of(
+            NodeServices.Parts parts, SharedServices shared, SchemaStore schemas, Consumer<Throwable> fatal) {
         MirrorConfig config = parts.config().mirrors();
         MirrorFiles files = new MirrorFiles(config.directory());
+        MirrorRegistries registries = new MirrorRegistries(files, schemas, new ThreadPerTask("mirror-schemas", fatal));
         MirrorRuntime runtime = MirrorRuntime.onThreads(
                 new MirrorContext(
                         shared.state(),
@@ -30,6 +34,7 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
                         new GrpcMirrorPeers(shared.groups(), parts.peers()),
                         parts.peers(),
                         source -> new KafkaSourceCluster(source, files.read(source)),
+                        registries::of,
                         new MirrorContext.Settings(
                                 parts.config().topics(),
                                 parts.config().remote().newTopicSettings(),
@@ -38,6 +43,7 @@ record NodeMirrors(MirrorRuntime runtime, BindableService service) {
                         Clock.SYSTEM,
                         new SecureRandom()::nextLong),
                 fatal);
+        parts.session().addListener((before, now, records) -> registries.forgetEnded(now));
         parts.session().addListener((before, now, records) -> runtime.follow(now));
         return new NodeMirrors(runtime, new MirrorServiceApi(runtime, new AccessChanges(parts.session()::submit)));
     }

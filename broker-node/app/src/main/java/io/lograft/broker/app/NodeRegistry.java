@@ -26,7 +26,6 @@ import io.lograft.broker.schema.store.LedSchemaLog;
 import io.lograft.broker.schema.store.RoutedSchemaLog;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.model.InternalTopic;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Joins a broker's schema registry to its other parts. */
@@ -80,7 +79,7 @@ final class NodeRegistry implements AutoCloseable {
                 session::image, parts.registry(), shared.offsets(), Clock.SYSTEM, new BlockingCalls(brokerCalls));
         SchemaWork work = new SchemaWork(new ParsedSchemas(), checks);
         reads = new RegistryReads(store, work);
-        changes = new RegistryChanges(store, work, Optional::empty);
+        changes = new RegistryChanges(store, work, () -> MirrorRegistries.idBan(session.image()));
     }
 
     /** This broker's copy of the registry. */

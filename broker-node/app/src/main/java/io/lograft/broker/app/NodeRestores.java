@@ -14,19 +14,35 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.OffsetDelivery;
 import io.lograft.broker.remote.restore.RestoreContext;
+import io.lograft.broker.remote.restore.RestoreException;
 import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.store.RegistryCodec;
+import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.broker.service.AccessChanges;
+import io.lograft.model.ErrorCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Joins a broker's backups and restores to its other parts. It starts no thread until one of them has work. */
-record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStorage remote, ThreadSource threads) {
+record NodeRestores(
+        NodeServices.Parts parts,
+        SharedServices shared,
+        RemoteStorage remote,
+        ThreadSource threads,
+        SchemaStore schemas) {
     private static final int BACKUP_THREADS = 2;
     private static final long LOOK_MS = 5_000;
 
@@ -36,19 +52,23 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
         Executor writers = threads.workers("backup", BACKUP_THREADS);
         LeaderQuestions leaders = new LeaderQuestions(
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), parts.peers());
+        BackupContext context = new BackupContext(
+                parts.config().brokerId(), parts.session()::image, remote.callsOn(writers), remote.loop(), writers);
         Backups backups = new Backups(
-                new BackupContext(
-                        parts.config().brokerId(),
-                        parts.session()::image,
-                        remote.callsOn(writers),
-                        remote.loop(),
-                        writers),
+                context,
                 new CoordinatedOffsets(
                         parts.coordinators()::snapshots, shared.queues()::snapshots, parts.session()::image),
                 partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers));
-        metrics.register(Metric.REMOTE_BACKUP_LAG, () -> backups.recency().overdueMs() / 1_000.0);
+        SchemaSeries<RegistryImage> registry = new SchemaSeries<>(
+                context,
+                () -> Optional.of(schemas.image()).filter(image -> !image.equals(RegistryImage.EMPTY)),
+                image -> new SchemasBackup(image.schemaCount(), ByteBuffer.wrap(RegistryCodec.snapshotOf(image))));
+        metrics.register(
+                Metric.REMOTE_BACKUP_LAG,
+                () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
         if (config.url().isPresent()) {
             backups.start(config.backupInterval().toMillis());
+            registry.start();
         }
         return backups;
     }
@@ -65,13 +85,25 @@ record NodeRestores(NodeServices.Parts parts, SharedServices shared, RemoteStora
                 work,
                 new SecureRandom()::nextLong);
         ClusterRestore cluster = new ClusterRestore(
-                context, config.url(), new OffsetDelivery(shared.shareGroups(), parts.peers(), context));
+                context,
+                config.url(),
+                new OffsetDelivery(shared.shareGroups(), parts.peers(), context),
+                saved -> CompletableFuture.runAsync(() -> restore(saved), work));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
             loop.scheduleEvery(
                     LOOK_MS, () -> cluster.continueIfAbandoned(parts.config().brokerId()));
         }
         return new RestoreServiceApi(new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit));
+    }
+
+    private void restore(SchemasBackup saved) {
+        try {
+            RegistryCodec.partsOf(saved.content()).forEach(part -> schemas.change(part::decide));
+        } catch (RegistryException | IOException refused) {
+            throw new RestoreException(
+                    ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + refused.getMessage());
+        }
     }
 
     /** The source's backups stay at least until this cluster has saved its own offsets. */

@@ -20,6 +20,7 @@ import io.lograft.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,16 +38,21 @@ final class LedCopy {
     private final MirrorContext context;
     private final Key key;
     private final Executor fetcher;
+    private final Optional<SourceSchemas> schemas;
     private final PartitionCopy core;
     private final List<MirrorChange> unreported = new ArrayList<>();
     private long reportAtMs;
     private long appendingBytes;
     private boolean isRetired;
 
+    /** Completes once the last batches have their schemas and are handed to the log. Later ones wait for it. */
+    private CompletableFuture<Void> lastAppend = CompletableFuture.completedFuture(null);
+
     /** The source's leader that the copy was last checked against. */
     private SourceView.Leader leader = SourceView.Leader.NONE;
 
-    LedCopy(MirrorContext context, Key key, Executor fetcher) {
+    LedCopy(MirrorContext context, Key key, Executor fetcher, Optional<SourceSchemas> schemas) {
+        this.schemas = schemas;
         this.context = context;
         this.key = key;
         this.fetcher = fetcher;
@@ -137,6 +143,26 @@ final class LedCopy {
             appendingBytes -= bytes;
             on(event);
         });
+        if (schemas.isEmpty()) {
+            append(batches, done);
+            return;
+        }
+        lastAppend = lastAppend
+                .thenCompose(turn -> schemas.get().copyFor(key.name().topic(), batches))
+                .handleAsync(
+                        (copied, failure) -> {
+                            if (failure == null) {
+                                append(batches, done);
+                            } else {
+                                done.accept(new CopyEvent.AppendRefused(
+                                        MirrorException.of(failure).getMessage()));
+                            }
+                            return null;
+                        },
+                        fetcher);
+    }
+
+    private void append(List<RecordBatch> batches, Consumer<CopyEvent> done) {
         log().ifPresentOrElse(
                         log -> log.append(batches, key.leaderEpoch(), outcome -> done.accept(eventOf(outcome))),
                         () -> done.accept(new CopyEvent.AppendRefused("this broker no longer leads the partition")));

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -29,6 +30,7 @@ import java.util.function.LongSupplier;
  *
  * @param records reads this broker's own partitions, also from remote storage
  * @param sources connects to a source, or throws {@link MirrorException}
+ * @param schemas empty for a source without a schema registry
  */
 public record MirrorContext(
         ClusterState state,
@@ -38,6 +40,7 @@ public record MirrorContext(
         MirrorPeers peers,
         PeerCalls brokers,
         Function<Mirror.Source, SourceCluster> sources,
+        Function<Mirror.Source, Optional<SourceSchemas>> schemas,
         Settings settings,
         Clock clock,
         LongSupplier random) {

@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
 final class MirrorCreation {
     private static final Pattern ADDRESS = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[\\w.-]{1,253}):([1-9][0-9]{0,4})");
     private static final int ADDRESSES_MAX = 20;
+    private static final int URL_CHARS_MAX = 2_000;
     private static final int PORT_MAX = 65_535;
     private static final int ACLS_PER_COMMAND = 500;
 
@@ -57,6 +58,7 @@ final class MirrorCreation {
                 .orElse(""));
         NameFilter filter = new NameFilter(unchecked.selection());
         check(unchecked);
+        context.schemas().apply(unchecked.source()).ifPresent(schemas -> MirrorContext.await(schemas.check()));
         try (SourceCluster source = context.sources().apply(unchecked.source())) {
             SourceView view = source.await(source.view());
             Mirror mirror = mirror(view.clusterId());
@@ -85,6 +87,13 @@ final class MirrorCreation {
                     ErrorCode.INVALID_REQUEST,
                     "the source must be HOST:PORT, or up to " + ADDRESSES_MAX + " of them with commas between");
         }
+        if (options.getSchemaRegistryUrl().contains("@")
+                || options.getSchemaRegistryUrl().length() > URL_CHARS_MAX) {
+            throw new MirrorException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the schema registry's URL has " + URL_CHARS_MAX
+                            + " characters at most, and its login belongs in client.properties");
+        }
         if (options.getThrottleBytesPerSecond() < 0) {
             throw new MirrorException(ErrorCode.INVALID_REQUEST, "the throttle must not be negative");
         }
@@ -99,7 +108,7 @@ final class MirrorCreation {
         MirrorOptions options = request.getOptions();
         return new Mirror(
                 request.getName(),
-                new Mirror.Source(address(options), options.getConfigFile(), clusterId),
+                new Mirror.Source(address(options), options.getConfigFile(), clusterId, options.getSchemaRegistryUrl()),
                 NameFilter.withListsSplit(new Mirror.Selection(
                         options.getTopicsList(), options.getExcludedTopicsList(), options.getGroupsList())),
                 options.getThrottleBytesPerSecond(),

@@ -132,7 +132,9 @@ final class MirrorFetcher implements MirrorLoop.Work {
         for (TopicLink link : image.mirrors().linksOf(mirror.name())) {
             for (LedCopy.Key key :
                     link.isReadOnly() ? led(image.topic(link.topic()).orElseThrow()) : List.<LedCopy.Key>of()) {
-                LedCopy copy = Objects.requireNonNullElseGet(former.remove(key), () -> new LedCopy(context, key, loop));
+                LedCopy copy = Objects.requireNonNullElseGet(
+                        former.remove(key),
+                        () -> new LedCopy(context, key, loop, context.schemas().apply(mirror.source())));
                 copies.put(key, copy);
                 boolean hasFailed =
                         link.findings().failures().containsKey(key.id().partition());

@@ -13,6 +13,7 @@ import io.lograft.model.Amount;
 import io.lograft.proto.v1.UpkeepStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,6 +44,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
     private final MirrorLoop loop;
     private final OffsetSync offsetSync;
     private volatile List<String> topicNotes = List.of();
+    private volatile List<String> schemaNotes = List.of();
     private volatile List<String> readNotes = List.of();
     private volatile Offsets offsets = new Offsets(OptionalLong.empty(), 0, List.of());
 
@@ -50,6 +52,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
     private Set<String> leftOut = Set.of();
 
     private boolean isBusy;
+    private CompletableFuture<?> schemaCopy = CompletableFuture.completedFuture(null);
     private long topicsAtMs;
     private long readAtMs;
     private long commitAtMs = NEVER;
@@ -72,7 +75,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         Offsets last = offsets;
         UpkeepStatus.Builder status = UpkeepStatus.newBuilder()
                 .setGroupCount(last.groupCount())
-                .addAllNotes(Stream.of(readNotes, last.notes(), topicNotes)
+                .addAllNotes(Stream.of(readNotes, last.notes(), schemaNotes, topicNotes)
                         .flatMap(List::stream)
                         .limit(NOTES_MAX)
                         .toList());
@@ -86,6 +89,7 @@ final class MirrorUpkeep implements MirrorLoop.Work {
         long dueMs = Math.min(commitAtMs, Math.min(topicsAtMs, readAtMs));
         if (!isBusy && nowMs() >= dueMs) {
             if (dueMs == topicsAtMs) {
+                copySchemas();
                 copyTopics();
             } else if (dueMs == commitAtMs) {
                 commitOffsets();
@@ -94,6 +98,18 @@ final class MirrorUpkeep implements MirrorLoop.Work {
             }
         }
         return MirrorLoop.TURN_MS;
+    }
+
+    /** Brings the schemas that no copied record uses yet. It runs beside the rest, which a slow registry must not delay. */
+    private void copySchemas() {
+        Optional<SourceSchemas> schemas = context.schemas().apply(mirror.source());
+        if (schemas.isPresent() && schemaCopy.isDone()) {
+            schemaCopy = schemas.get()
+                    .copyAll()
+                    .exceptionally(
+                            failure -> List.of(MirrorException.of(failure).getMessage()))
+                    .thenAccept(notes -> schemaNotes = notes);
+        }
     }
 
     private void copyTopics() {

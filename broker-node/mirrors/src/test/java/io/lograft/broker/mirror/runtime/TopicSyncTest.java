@@ -55,6 +55,7 @@ final class TopicSyncTest {
             null,
             broker -> Optional.empty(),
             address -> source,
+            mirrored -> Optional.empty(),
             new MirrorContext.Settings(
                     new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
                     Map.of("remote.storage.enable", "true"),

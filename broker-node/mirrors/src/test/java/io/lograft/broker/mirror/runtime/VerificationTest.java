@@ -74,6 +74,7 @@ final class VerificationTest {
                 null,
                 id -> Optional.empty(),
                 address -> source(),
+                mirrored -> Optional.empty(),
                 new MirrorContext.Settings(DEFAULTS, Map.of(), Duration.ZERO, Duration.ZERO),
                 broker,
                 new Random(1)::nextLong);

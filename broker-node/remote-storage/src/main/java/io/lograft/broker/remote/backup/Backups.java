@@ -108,7 +108,7 @@ public final class Backups {
     }
 
     /** Half a restore is no backup, and would only be a second cluster to choose from. */
-    private static boolean isWorthSaving(ClusterImage image) {
+    static boolean isWorthSaving(ClusterImage image) {
         return image.metadataVersion() >= MetadataVersion.KAFKA_PARITY
                 && !image.remote().isBeingRestored();
     }

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 public enum BackupKeys {
     /** The order is the metadata's index. */
     METADATA,
+    /** The order is the metadata's index too. */
+    SCHEMAS,
     /** The order is the coordinator's leader epoch, as it is for queues. */
     GROUPS,
     QUEUES;

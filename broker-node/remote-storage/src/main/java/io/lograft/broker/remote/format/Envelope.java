@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32C;
 
-/** The frame around a manifest, a page, an index or saved offsets: a magic number, a version, the content, and a checksum of all. */
+/** The frame around a manifest, a page, an index, saved offsets or schemas: a magic number, a version, the content, and a checksum of all. */
 enum Envelope {
     MANIFEST(0x4c47524d),
     PAGE(0x4c475250),
     INDEX(0x4c475249),
-    OFFSETS(0x4c475247);
+    OFFSETS(0x4c475247),
+    SCHEMAS(0x4c475253);
 
     private static final short VERSION = 1;
     private static final int OVERHEAD_BYTES = 10;

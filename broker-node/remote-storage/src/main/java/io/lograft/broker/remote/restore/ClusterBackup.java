@@ -2,12 +2,14 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
+import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -16,7 +18,12 @@ import java.util.stream.Stream;
  *
  * @param notes sentences about backups that could not be read
  */
-record ClusterBackup(MetadataBackup metadata, SavedProgress groups, SavedProgress queues, List<String> notes) {
+record ClusterBackup(
+        MetadataBackup metadata,
+        SavedProgress groups,
+        SavedProgress queues,
+        Optional<SchemasBackup> schemas,
+        List<String> notes) {
     /** The metadata's backups, the oldest first. */
     static CompletableFuture<List<BackupKeys.Version>> versions(BucketReader bucket, String clusterId) {
         return bucket.store().listAll(BackupKeys.METADATA.prefix(clusterId)).thenApply(BackupKeys::versions);
@@ -30,17 +37,26 @@ record ClusterBackup(MetadataBackup metadata, SavedProgress groups, SavedProgres
     static CompletableFuture<ClusterBackup> read(BucketReader bucket, String clusterId) {
         return metadataOf(bucket, clusterId).thenCompose(newest -> {
             MetadataBackup metadata = checked(newest, clusterId);
-            return SavedProgress.read(bucket, clusterId, BackupKeys.GROUPS)
-                    .thenCombine(
-                            SavedProgress.read(bucket, clusterId, BackupKeys.QUEUES),
-                            (groups, queues) -> new ClusterBackup(
-                                    metadata,
-                                    groups,
-                                    queues,
-                                    Stream.of(newest.notes(), groups.notes(), queues.notes())
-                                            .flatMap(List::stream)
-                                            .toList()));
+            return schemasOf(bucket, clusterId)
+                    .thenCompose(schemas -> SavedProgress.read(bucket, clusterId, BackupKeys.GROUPS)
+                            .thenCombine(
+                                    SavedProgress.read(bucket, clusterId, BackupKeys.QUEUES),
+                                    (groups, queues) -> new ClusterBackup(
+                                            metadata,
+                                            groups,
+                                            queues,
+                                            schemas.content(),
+                                            Stream.of(newest.notes(), groups.notes(), queues.notes(), schemas.notes())
+                                                    .flatMap(List::stream)
+                                                    .toList())));
         });
+    }
+
+    private static CompletableFuture<NewestBackup<SchemasBackup>> schemasOf(BucketReader bucket, String clusterId) {
+        return bucket.store()
+                .listAll(BackupKeys.SCHEMAS.prefix(clusterId))
+                .thenCompose(
+                        keys -> NewestBackup.among(bucket.store(), BackupKeys.versions(keys), SchemasBackup::decode));
     }
 
     private static MetadataBackup checked(NewestBackup<MetadataBackup> newest, String clusterId) {

@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
 import io.lograft.metadata.command.CommandReply;
@@ -42,7 +43,13 @@ public final class ClusterRestore {
         CompletableFuture<CommandReply> put(List<AccessEntry> entries);
     }
 
+    /** Adds the schemas of a backup to the registry. It may be repeated, and fails with a {@link RestoreException}. */
+    public interface Schemas {
+        CompletableFuture<Void> put(SchemasBackup backup);
+    }
+
     private final RestoreContext context;
+    private final Schemas schemas;
     private final Optional<String> ownUrl;
     private final RestoredOffsets offsets;
 
@@ -52,7 +59,8 @@ public final class ClusterRestore {
     private long patienceMs = ABANDONED_AFTER_MS;
 
     /** {@code ownUrl} is this broker's {@code remote.storage.url}. */
-    public ClusterRestore(RestoreContext context, Optional<String> ownUrl, RestoredOffsets offsets) {
+    public ClusterRestore(RestoreContext context, Optional<String> ownUrl, RestoredOffsets offsets, Schemas schemas) {
+        this.schemas = schemas;
         this.context = context;
         this.ownUrl = ownUrl;
         this.offsets = offsets;
@@ -236,6 +244,7 @@ public final class ClusterRestore {
             CompletableFuture<Void> done = switch (step) {
                 case Step.Decide(MetadataCommand command) ->
                     context.accepted(context.quorum().apply(command));
+                case Step.RestoreSchemas(SchemasBackup saved) -> schemas.put(saved);
                 case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));
                 case Step.CopyManifests(List<StoredLog> logs) ->
                     Turns.each(logs, BucketReader.WIDTH, copies::of)

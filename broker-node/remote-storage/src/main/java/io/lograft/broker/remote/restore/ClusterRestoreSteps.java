@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.codec.CommandParts;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * at the coordinators. So a new instance, on any broker, skips what is done and continues. Pure.
  *
  * <pre>
- * begin ─▶ settings ─▶ users and ACLs ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
+ * schemas ─▶ begin ─▶ settings ─▶ users and ACLs ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
  * </pre>
  */
 final class ClusterRestoreSteps {
@@ -39,6 +40,8 @@ final class ClusterRestoreSteps {
     /** What the shell is to do. It asks for the next step once this one has succeeded. */
     sealed interface Step {
         record Decide(MetadataCommand command) implements Step {}
+
+        record RestoreSchemas(SchemasBackup schemas) implements Step {}
 
         record GrantAccess(List<AccessEntry> entries) implements Step {}
 
@@ -97,6 +100,10 @@ final class ClusterRestoreSteps {
         while (due.isEmpty()) {
             phase = switch (phase) {
                 case BEGIN -> {
+                    // They come first, so an id that has another schema here refuses the restore before it has begun.
+                    if (image.remote().origin().isEmpty()) {
+                        backup.schemas().ifPresent(schemas -> due.add(new Step.RestoreSchemas(schemas)));
+                    }
                     take(new RestoreStep.Begin(backup.image().clusterId(), nextProducerId));
                     yield Phase.SETTINGS;
                 }

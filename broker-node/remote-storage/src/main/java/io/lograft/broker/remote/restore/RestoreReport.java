@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.AccessRule;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
+import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -45,6 +46,7 @@ final class RestoreReport {
                         (int) access.stream().filter(Quota.class::isInstance).count())
                 .setGroupCount(offsets.groups().size())
                 .setQueueCount(offsets.queues().size())
+                .setSchemaCount(backup.schemas().map(SchemasBackup::schemaCount).orElse(0))
                 .addAllGroupsAtRisk(offsets.atRisk())
                 .addAllNotes(backup.notes())
                 .addAllNotes(plan.notes())

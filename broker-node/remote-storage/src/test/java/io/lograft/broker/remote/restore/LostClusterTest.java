@@ -10,10 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.access.BlockedUser;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.SchemaSeries;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.service.offset.OffsetQuestion.Position;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.MetadataCommand;
@@ -30,6 +32,7 @@ import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +51,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The cluster "second" is restored from the backup of "cluster". */
 final class LostClusterTest {
     private static final String URL = "s3://bucket/shop";
+    private static final SchemasBackup SCHEMAS = new SchemasBackup(2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
     private static final SettingsOwner BILLING = SettingsOwner.group("billing");
 
     private final TieredBroker original = RestoreRig.tiered();
     private final TieredBroker second = RestoreRig.tiered();
     private final Map<String, Long> offsets = new TreeMap<>();
 
+    private final List<SchemasBackup> schemas = new ArrayList<>();
     private final Map<String, ErrorCode> refusals = new TreeMap<>();
 
     @BeforeEach
@@ -70,6 +75,7 @@ final class LostClusterTest {
                                         new SavedOffset("ahead", ORDERS, 900, ""))),
                         new Backups.ShardOffsets(
                                 BackupKeys.QUEUES, 0, 0, List.of(new SavedOffset("jobs", ORDERS, 80, "")))));
+        new SchemaSeries<>(RestoreRig.backupContext(original), () -> Optional.of(SCHEMAS), state -> state).start();
         original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
         original.submit(new MetadataCommand.AlterSettings(
                 BILLING, new TreeMap<>(Map.of("share.auto.offset.reset", "earliest")), new TreeSet<>(), false));
@@ -101,7 +107,13 @@ final class LostClusterTest {
                 return commit("queue " + queue, saved);
             }
         };
-        return new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators);
+        return new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators, saved -> {
+            if (refusals.containsKey("schemas")) {
+                return CompletableFuture.failedFuture(new RestoreException(refusals.get("schemas"), "an id is taken"));
+            }
+            schemas.add(saved);
+            return CompletableFuture.completedFuture(null);
+        });
     }
 
     private RestoreClusterResponse run(RestoreClusterRequest.Builder request) {
@@ -158,6 +170,16 @@ final class LostClusterTest {
     }
 
     @Test
+    void schemasThatCannotBeRestoredLeaveTheClusterEmpty() {
+        List<MetadataRecord> before = second.image().toRecords();
+        refusals.put("schemas", ErrorCode.RESTORE_FAILED);
+
+        assertThatThrownBy(() -> run(from(URL))).hasMessage("an id is taken");
+
+        assertThat(second.image().toRecords()).isEqualTo(before);
+    }
+
+    @Test
     void anInterruptedRestoreContinues() {
         for (var step : List.of(RestoreStep.Adopt.class, RestoreStep.Create.class, RestoreStep.Finish.class)) {
             second.dropsCommand = command ->
@@ -166,6 +188,7 @@ final class LostClusterTest {
             second.pass(1_000);
         }
         second.dropsCommand = command -> false;
+        assertThat(schemas).containsExactly(SCHEMAS);
 
         run(from(URL));
 

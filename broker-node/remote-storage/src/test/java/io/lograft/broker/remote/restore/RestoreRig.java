@@ -64,10 +64,14 @@ final class RestoreRig {
         return RestoreException.await(restore);
     }
 
+    static BackupContext backupContext(TieredBroker broker) {
+        return new BackupContext(SELF, broker::image, calls(broker), broker.loop(), Runnable::run);
+    }
+
     /** Saves whatever the list holds, each second. */
     static Backups backUp(TieredBroker broker, List<Backups.ShardOffsets> shards) {
         Backups backups = new Backups(
-                new BackupContext(SELF, broker::image, calls(broker), broker.loop(), Runnable::run),
+                backupContext(broker),
                 () -> CompletableFuture.completedFuture(List.copyOf(shards)),
                 partitions -> CompletableFuture.completedFuture(Map.of()));
         backups.start(1_000);

@@ -11,22 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /** The paths below {@code /config} and {@code /mode}. Without a subject they mean the context. */
 record ConfigRoutes(RegistryReads reads, RegistryChanges changes) {
-    /** Confluent's API takes {@code compatibility}, but shows it under this name. */
-    private static final String SHOWN_LEVEL = "compatibilityLevel";
-
-    /** Ignoring one of these would leave schemas without the checks or the rules that the client has asked for. */
-    private static final List<String> UNSUPPORTED = List.of(
-            "defaultMetadata",
-            "overrideMetadata",
-            "defaultRuleSet",
-            "overrideRuleSet",
-            "validateFields",
-            "validateRules");
-
     void addTo(RestRoutes routes) {
         for (String subject : List.of("", "/*")) {
             routes.add("GET", "config" + subject, this::config);
@@ -43,24 +30,16 @@ record ConfigRoutes(RegistryReads reads, RegistryChanges changes) {
         if (!seesDefaults(call) && SubjectSettings.CONFIG_KEYS.stream().noneMatch(settings.own()::containsKey)) {
             throw noLevel(call);
         }
-        return configJson(settings.effective(), SHOWN_LEVEL);
+        return configJson(settings.effective(), RestJson.SHOWN_LEVEL);
     }
 
     private JsonObject setConfig(RestCall call) {
         JsonObject body = call.json();
-        for (String key : UNSUPPORTED) {
-            if (body.has(key)
-                    && !Set.of("null", "false", "{}").contains(body.get(key).toString())) {
-                throw RegistryFault.INVALID_LEVEL.because("the setting " + key + " is not supported");
-            }
+        List<String> unsupported = RestJson.unsupportedSettings(body);
+        if (!unsupported.isEmpty()) {
+            throw RegistryFault.INVALID_LEVEL.because("the setting " + unsupported.getFirst() + " is not supported");
         }
-        Map<String, String> given = new HashMap<>();
-        for (String key : SubjectSettings.CONFIG_KEYS) {
-            String value = RestJson.text(body, key);
-            if (!value.isEmpty()) {
-                given.put(key, value);
-            }
-        }
+        Map<String, String> given = RestJson.settings(body);
         if (given.isEmpty()) {
             throw RegistryFault.INVALID_LEVEL.because(
                     "the request sets none of " + String.join(", ", SubjectSettings.CONFIG_KEYS));

@@ -8,15 +8,31 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.SubjectSettings;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import io.lograft.model.SchemaVersion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The registry's values in the JSON of Confluent's API, and back. Unknown fields are ignored, and empty ones left out. */
 public final class RestJson {
+    /** Confluent's API takes {@code compatibility}, but shows it under this name. */
+    static final String SHOWN_LEVEL = "compatibilityLevel";
+
+    /** Ignoring one of these would leave schemas without the checks or the rules that the client has asked for. */
+    private static final List<String> UNSUPPORTED = List.of(
+            "defaultMetadata",
+            "overrideMetadata",
+            "defaultRuleSet",
+            "overrideRuleSet",
+            "validateFields",
+            "validateRules");
+
     private RestJson() {}
 
     static JsonObject parse(String body) {
@@ -56,8 +72,25 @@ public final class RestJson {
                 objectText(json, "ruleSet"));
     }
 
+    /** The settings in the body of a request or a response about a config. */
+    public static Map<String, String> settings(JsonObject json) {
+        Map<String, String> settings = new HashMap<>();
+        SubjectSettings.CONFIG_KEYS.forEach(key -> settings.put(key, text(json, key)));
+        settings.replace(SubjectSettings.COMPATIBILITY, "", text(json, SHOWN_LEVEL));
+        settings.values().removeIf(String::isEmpty);
+        return settings;
+    }
+
+    /** The keys of the settings in such a body that this registry lacks. */
+    public static List<String> unsupportedSettings(JsonObject json) {
+        return UNSUPPORTED.stream()
+                .filter(key -> json.has(key)
+                        && !Set.of("null", "false", "{}").contains(json.get(key).toString()))
+                .toList();
+    }
+
     /** Empty for a field that is missing. */
-    public static String text(JsonObject json, String name) {
+    static String text(JsonObject json, String name) {
         return field(json, name, JsonPrimitive.class, "a string")
                 .map(JsonPrimitive::getAsString)
                 .orElse("");

@@ -13,6 +13,7 @@ import io.lograft.proto.v1.SchemaLogEntry;
 import io.lograft.proto.v1.SchemaLogSnapshot;
 import io.lograft.proto.v1.SchemaLogValue;
 import io.lograft.wire.WireSchemas;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +111,7 @@ public final class RegistryCodec {
     }
 
     /** The content of a backup, in parts that each fit into a batch. */
-    public static List<RegistryMerge> partsOf(byte[] snapshot) throws InvalidProtocolBufferException {
+    public static List<RegistryMerge> partsOf(ByteBuffer snapshot) throws InvalidProtocolBufferException {
         List<RegistryMerge> parts = new ArrayList<>();
         List<RegistryRecord> part = new ArrayList<>();
         long bytes = 0;

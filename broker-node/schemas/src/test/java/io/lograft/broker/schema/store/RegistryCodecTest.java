@@ -13,6 +13,7 @@ import io.lograft.broker.schema.registry.VersionName;
 import io.lograft.model.SchemaDefinition;
 import io.lograft.model.SchemaReference;
 import io.lograft.proto.v1.SchemaLogEntry;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,7 @@ class RegistryCodecTest {
         }
         RegistryImage saved = RegistryImage.EMPTY.apply(records);
 
-        List<RegistryMerge> parts = RegistryCodec.partsOf(RegistryCodec.snapshotOf(saved));
+        List<RegistryMerge> parts = RegistryCodec.partsOf(ByteBuffer.wrap(RegistryCodec.snapshotOf(saved)));
 
         RegistryImage restored = RegistryImage.EMPTY;
         for (RegistryMerge part : parts) {

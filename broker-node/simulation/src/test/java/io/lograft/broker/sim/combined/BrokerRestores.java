@@ -68,7 +68,8 @@ final class BrokerRestores {
         clusters = new ClusterRestore(
                 context,
                 Optional.of(URL),
-                new OffsetDelivery(broker.shareGroups(), process.member().peers(), context));
+                new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
+                schemas -> CompletableFuture.failedFuture(new AssertionError("this run saves no schemas")));
         TakenOverKeys takenOver = new TakenOverKeys(
                 context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs());
         loop.scheduleEvery(LOOK_MS, takenOver::sweepIfDue);

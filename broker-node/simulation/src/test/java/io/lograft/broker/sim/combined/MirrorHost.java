@@ -69,6 +69,7 @@ final class MirrorHost implements MirrorPeers {
                         this,
                         id -> Optional.empty(),
                         address -> part.connect(),
+                        mirrored -> Optional.empty(),
                         SETTINGS,
                         process.member().clocks(),
                         world::nextLong),

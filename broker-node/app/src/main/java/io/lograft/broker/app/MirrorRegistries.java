@@ -1,0 +1,140 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.schema.HttpRegistry;
+import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.broker.mirror.runtime.SourceSchemas;
+import io.lograft.broker.schema.copy.ForeignRegistry;
+import io.lograft.broker.schema.copy.MirroredRegistry;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.record.RecordBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** Connects each mirror that has a schema registry at its source to this broker's own. Safe for use by several threads. */
+final class MirrorRegistries {
+    private static final String URL = "schema.registry.url";
+    private static final List<String> USER_INFO =
+            List.of("basic.auth.user.info", "schema.registry.basic.auth.user.info");
+    private static final String SECURITY_DIR = "schema.registry.security.dir";
+
+    private interface Work<T> {
+        T run() throws IOException;
+    }
+
+    private final MirrorFiles files;
+    private final SchemaStore store;
+    private final Executor threads;
+    private final Map<Mirror.Source, Copier> copiers = new ConcurrentHashMap<>();
+
+    MirrorRegistries(MirrorFiles files, SchemaStore store, Executor threads) {
+        this.files = files;
+        this.store = store;
+        this.threads = threads;
+    }
+
+    /** Why this cluster must give no id now: the source could give the same one to another schema. */
+    static Optional<String> idBan(ClusterImage image) {
+        return copying(image)
+                .findFirst()
+                .map(mirror -> "mirror " + mirror.name() + " copies schemas from "
+                        + mirror.source().registryUrl()
+                        + ", which gives the ids; register there until the mirror has ended");
+    }
+
+    private static Stream<Mirror> copying(ClusterImage image) {
+        return image.mirrors().all().stream()
+                .filter(mirror -> mirror.state() != Mirror.State.ENDED
+                        && !mirror.source().registryUrl().isEmpty());
+    }
+
+    /** Empty for a source without a registry. */
+    Optional<SourceSchemas> of(Mirror.Source source) {
+        return source.registryUrl().isEmpty()
+                ? Optional.empty()
+                : Optional.of(copiers.computeIfAbsent(source, Copier::new));
+    }
+
+    /** A later mirror of the same source must compare the ids again. */
+    void forgetEnded(ClusterImage image) {
+        copiers.keySet().retainAll(copying(image).map(Mirror::source).toList());
+    }
+
+    /** Whoever creates a mirror chooses the URL, so the file's credentials go only to the URLs that the file lists. */
+    static HttpRegistry registryOf(String urls, Map<String, String> file) {
+        List<RegistryAddress> addresses = RegistryAddress.parseAll(urls);
+        boolean isListed = file.containsKey(URL)
+                && bases(RegistryAddress.parseAll(file.get(URL))).containsAll(bases(addresses));
+        Map<String, String> login = isListed ? file : Map.of();
+        Optional<String> userInfo =
+                USER_INFO.stream().filter(login::containsKey).map(login::get).findFirst();
+        return new HttpRegistry(
+                addresses.stream()
+                        .map(address -> new RegistryAddress(address.base(), userInfo))
+                        .toList(),
+                Optional.ofNullable(login.get(SECURITY_DIR)).map(Path::of));
+    }
+
+    private static List<String> bases(List<RegistryAddress> addresses) {
+        return addresses.stream().map(RegistryAddress::base).toList();
+    }
+
+    private final class Copier implements SourceSchemas {
+        private final Mirror.Source source;
+        private final ForeignRegistry foreign = new ForeignRegistry(this::fetch);
+        private final MirroredRegistry mirrored = new MirroredRegistry(foreign, store, Clock.SYSTEM);
+
+        Copier(Mirror.Source source) {
+            this.source = source;
+        }
+
+        /** The file is read for each request, so a new password needs no restart. */
+        private String fetch(String path) throws IOException {
+            try {
+                return registryOf(source.registryUrl(), files.read(source)).fetch(path);
+            } catch (IllegalArgumentException | MirrorException unusable) {
+                throw new IOException(unusable.getMessage(), unusable);
+            }
+        }
+
+        @Override
+        public CompletableFuture<Void> check() {
+            return start(foreign::subjects).thenAccept(subjects -> {});
+        }
+
+        @Override
+        public CompletableFuture<List<String>> copyAll() {
+            return start(mirrored::copyAll);
+        }
+
+        @Override
+        public CompletableFuture<Void> copyFor(String topic, List<RecordBatch> batches) {
+            return start(() -> {
+                mirrored.copyFor(topic, batches);
+                return null;
+            });
+        }
+
+        private <T> CompletableFuture<T> start(Work<T> work) {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return work.run();
+                        } catch (IOException failed) {
+                            throw MirrorException.ofSource("schemas cannot be copied: " + failed.getMessage());
+                        }
+                    },
+                    threads);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.lograft.broker.mirror.runtime;
+
+import io.lograft.broker.mirror.MirrorException;
+import io.lograft.metadata.command.Mirror;
+import io.lograft.record.RecordBatch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Copies the schemas of a source that has a {@link Mirror.Source#registryUrl}. The futures complete in limited time, on
+ * any thread, or fail with a {@link MirrorException}. Safe for use by several threads.
+ */
+public interface SourceSchemas {
+    /** Asks the source's registry, and copies nothing. */
+    CompletableFuture<Void> check();
+
+    /** Yields sentences about what is left out. */
+    CompletableFuture<List<String>> copyAll();
+
+    /** Completes once this cluster has the schemas that these records use. It only reads the batches. */
+    CompletableFuture<Void> copyFor(String topic, List<RecordBatch> batches);
+}

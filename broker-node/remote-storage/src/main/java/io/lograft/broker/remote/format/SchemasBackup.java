@@ -1,0 +1,26 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.remote.store.StoreException;
+import java.nio.ByteBuffer;
+
+/**
+ * What a backup has of the schema registry.
+ *
+ * @param content all its records, in a form that only the registry reads
+ */
+public record SchemasBackup(int schemaCount, ByteBuffer content) {
+    public byte[] encode() {
+        byte[] bytes = new byte[content.remaining()];
+        content.duplicate().get(bytes);
+        return Envelope.SCHEMAS.seal(out -> {
+            out.writeInt(schemaCount);
+            out.write(bytes);
+        });
+    }
+
+    /** The key is needed only for messages. */
+    public static SchemasBackup decode(String key, byte[] bytes) throws StoreException {
+        return Envelope.SCHEMAS.open(
+                key, bytes, in -> new SchemasBackup(in.readInt(), ByteBuffer.wrap(in.readAllBytes())));
+    }
+}

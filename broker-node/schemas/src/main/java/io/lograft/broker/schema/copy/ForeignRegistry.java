@@ -1,0 +1,240 @@
+package io.lograft.broker.schema.copy;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.lograft.broker.schema.SchemaRegistry;
+import io.lograft.broker.schema.registry.RegistryDecision;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.broker.schema.rest.RestJson;
+import io.lograft.model.SchemaTransfer;
+import io.lograft.model.SchemaVersion;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads all of another registry. For one thread at a time. */
+public final class ForeignRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignRegistry.class);
+
+    /** Tried in turn, because a response has a limit and a schema may be large. */
+    private static final List<Integer> PAGE_SIZES = List.of(500, 20);
+
+    /** A subject's settings cost a request, so repeated readings fetch those of known subjects only this often. */
+    private static final int READINGS_PER_CONFIG = 20;
+
+    private final SchemaRegistry source;
+    private final Set<String> configured = new HashSet<>();
+    private int readingCount;
+
+    /** The content of a registry, and sentences about what is left out. */
+    public record Reading(SchemaTransfer transfer, List<String> notes) {}
+
+    public ForeignRegistry(SchemaRegistry source) {
+        this.source = source;
+    }
+
+    /** All subjects in all contexts, with the softly deleted ones. Throws with a message for users. */
+    public List<String> subjects() throws IOException {
+        return texts("/subjects?deleted=true");
+    }
+
+    /** Call {@link #stored} once the result is imported. Throws with a message for users. */
+    public Reading read() throws IOException {
+        try {
+            List<String> subjects = subjects();
+            SortedSet<String> contexts = new TreeSet<>(Set.of(""));
+            subjects.forEach(subject ->
+                    contexts.add(SubjectName.parse(subject).wholeContext().toString()));
+            Map<VersionName, SchemaVersion> versions = new TreeMap<>();
+            for (String context : contexts) {
+                versions.putAll(inBulk(context));
+            }
+            Set<String> covered =
+                    versions.values().stream().map(SchemaVersion::subject).collect(Collectors.toSet());
+            for (String subject : subjects) {
+                if (!covered.contains(subject)) {
+                    addOneByOne(subject, versions);
+                }
+            }
+            List<String> notes = new ArrayList<>();
+            Map<String, Map<String, String>> configs = new HashMap<>();
+            for (String owner :
+                    Stream.concat(contexts.stream(), subjects.stream()).toList()) {
+                if (!configured.contains(owner)) {
+                    configs.put(owner, configOf(owner, notes));
+                }
+            }
+            return new Reading(new SchemaTransfer(referencesFirst(versions), configs), notes);
+        } catch (RegistryException | IllegalStateException | UnsupportedOperationException malformed) {
+            throw notARegistry(malformed);
+        }
+    }
+
+    public void stored(Reading reading) {
+        configured.addAll(reading.transfer().configs().keySet());
+        if (++readingCount % READINGS_PER_CONFIG == 0) {
+            configured.clear();
+        }
+    }
+
+    /** Empty if the registry has no such list. Its subjects are then read one by one, which also reports an outage. */
+    private Map<VersionName, SchemaVersion> inBulk(String context) {
+        for (int pageSize : PAGE_SIZES) {
+            try {
+                // Older registries do not mark deleted versions. The live ones are listed last, so no new one seems
+                // deleted.
+                Map<VersionName, SchemaVersion> all = pages(context, "true", pageSize);
+                Set<VersionName> live = pages(context, "false", pageSize).keySet();
+                all.replaceAll((name, version) -> marked(version, live.contains(name)));
+                return all;
+            } catch (IOException unusable) {
+                LOG.debug("cannot list schemas: {}", unusable.getMessage());
+            }
+        }
+        return Map.of();
+    }
+
+    /** Ends at a page without news, because some registries ignore the offset. */
+    private Map<VersionName, SchemaVersion> pages(String context, String withDeleted, int pageSize) throws IOException {
+        Map<VersionName, SchemaVersion> found = new HashMap<>();
+        String path = "/schemas?deleted=" + withDeleted + "&limit=" + pageSize
+                + (context.isEmpty() ? "" : "&subjectPrefix=" + encoded(context));
+        int offset = 0;
+        int countBefore;
+        long chars = 0;
+        do {
+            countBefore = found.size();
+            for (JsonElement element : array(path + "&offset=" + offset)) {
+                SchemaVersion version = RestJson.version(element.getAsJsonObject());
+                found.put(nameOf(version), version);
+                chars += version.definition().text().length();
+                offset++;
+            }
+            if (chars > 4 * RegistryDecision.SIZE_BYTES_MAX) {
+                throw RegistryFault.TOO_LARGE.because("its schemas are far beyond the limit of 64 MiB");
+            }
+        } while (found.size() > countBefore);
+        return found;
+    }
+
+    private void addOneByOne(String subject, Map<VersionName, SchemaVersion> versions) throws IOException {
+        String path = "/subjects/" + encoded(subject) + "/versions";
+        List<String> numbers = texts(path + "?deleted=true");
+        List<String> live = texts(path);
+        for (String number : numbers) {
+            Optional<JsonElement> json = find(path + "/" + encoded(number) + "?deleted=true");
+            if (json.isPresent()) {
+                json.get().getAsJsonObject().addProperty("subject", subject);
+                SchemaVersion version = RestJson.version(json.get().getAsJsonObject());
+                versions.put(nameOf(version), marked(version, live.contains(number)));
+            }
+        }
+    }
+
+    private Map<String, String> configOf(String owner, List<String> notes) throws IOException {
+        JsonObject json = find(owner.isEmpty() ? "/config" : "/config/" + encoded(owner))
+                .map(JsonElement::getAsJsonObject)
+                .orElseGet(JsonObject::new);
+        RestJson.unsupportedSettings(json)
+                .forEach(key -> notes.add(
+                        "the setting " + key + " of " + SubjectName.parse(owner).title() + " is not supported"));
+        return RestJson.settings(json);
+    }
+
+    /** A consumer may ask for a schema while the import runs, and needs its references then. */
+    private static List<SchemaVersion> referencesFirst(Map<VersionName, SchemaVersion> versions) {
+        Set<VersionName> ordered = new LinkedHashSet<>();
+        Set<VersionName> entered = new HashSet<>();
+        Deque<VersionName> open = new ArrayDeque<>(versions.keySet());
+        while (!open.isEmpty()) {
+            VersionName name = open.getFirst();
+            if (entered.add(name)) {
+                versions.get(name).definition().references().stream()
+                        .map(reference ->
+                                VersionName.of(reference, name.subject().context()))
+                        .filter(referred -> versions.containsKey(referred) && !entered.contains(referred))
+                        .forEach(open::addFirst);
+            } else {
+                ordered.add(open.removeFirst());
+            }
+        }
+        return ordered.stream().map(versions::get).toList();
+    }
+
+    private static VersionName nameOf(SchemaVersion version) {
+        return new VersionName(SubjectName.parse(version.subject()), version.version());
+    }
+
+    private static SchemaVersion marked(SchemaVersion one, boolean isLive) {
+        return new SchemaVersion(one.subject(), one.version(), one.id(), one.guid(), one.definition(), !isLive);
+    }
+
+    /** True if the registry has a schema with this id or GUID. */
+    boolean has(String id, String subject) throws IOException {
+        return source.fetch(
+                        (id.contains("-") ? "/schemas/guids/" : "/schemas/ids/") + id + "?subject=" + encoded(subject))
+                != null;
+    }
+
+    private List<String> texts(String path) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (JsonElement element : array(path)) {
+            if (!element.isJsonPrimitive()) {
+                throw notARegistry(new IllegalStateException(path + " is no list of names"));
+            }
+            texts.add(element.getAsString());
+        }
+        return texts;
+    }
+
+    private JsonArray array(String path) throws IOException {
+        if (find(path).orElseGet(JsonArray::new) instanceof JsonArray array) {
+            return array;
+        }
+        throw notARegistry(new IllegalStateException(path + " is no list"));
+    }
+
+    private Optional<JsonElement> find(String path) throws IOException {
+        try {
+            return Optional.ofNullable(source.fetch(path)).map(JsonParser::parseString);
+        } catch (JsonParseException malformed) {
+            throw notARegistry(new IllegalStateException(path + " is not JSON", malformed));
+        }
+    }
+
+    /** The messages of the JSON library quote the response, which must not reach whoever chose the URL. */
+    private static IOException notARegistry(RuntimeException cause) {
+        return new IOException(
+                cause instanceof RegistryException
+                        ? "the source's registry cannot be copied: " + cause.getMessage()
+                        : "the source's answers are not those of a schema registry; check its URL",
+                cause);
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

@@ -1,0 +1,166 @@
+package io.lograft.broker.schema.copy;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryMerge;
+import io.lograft.broker.schema.registry.SchemaId;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.model.SchemaTransfer;
+import io.lograft.record.DecodedRecord;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * Copies the registry of a mirror's source, so that each schema is here before the records that use it. A schema was
+ * registered before its records were written. So a copy that begins after the records were fetched has it. Safe for use
+ * by several threads. Failures are {@link IOException}s with a message for the operator.
+ */
+public final class MirroredRegistry {
+    /** Binary keys and values may look like an id. One this far above all known ids is taken for such bytes. */
+    private static final int ID_STEP_MAX = 1_000_000;
+
+    /** With more unknown ids than this, copying everything is quicker than asking for each. */
+    private static final int QUESTIONS_MAX = 8;
+
+    private static final long FAILURE_MEMORY_MS = 3_000;
+
+    private record Use(String id, String subject) {}
+
+    private final ForeignRegistry source;
+    private final SchemaStore store;
+    private final Clock clock;
+    private final AtomicLong begunCopies = new AtomicLong();
+
+    /** False until a copy has shown that no id has another schema here. */
+    private volatile boolean areIdsShared;
+
+    // Guarded by this.
+    private long lastCopy;
+    private List<String> notes = List.of();
+    private IOException failure;
+    private long failedAtMs;
+
+    public MirroredRegistry(ForeignRegistry source, SchemaStore store, Clock clock) {
+        this.source = source;
+        this.store = store;
+        this.clock = clock;
+    }
+
+    /** Returns once the schemas that these records name are here, as far as the source has them. */
+    public void copyFor(String topic, List<RecordBatch> batches) throws IOException {
+        if (!areIdsShared || hasAny(unknownUses(topic, batches))) {
+            var unused = copyAll();
+        }
+    }
+
+    private boolean hasAny(Set<Use> uses) throws IOException {
+        for (Use use : uses) {
+            if (uses.size() > QUESTIONS_MAX || source.has(use.id(), use.subject())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Set<Use> unknownUses(String topic, List<RecordBatch> batches) {
+        RegistryImage image = store.image();
+        Set<Use> unknown = new HashSet<>();
+        for (RecordPart part : RecordPart.values()) {
+            SubjectName subject = SubjectName.parse(part.subject(topic));
+            Set<String> contexts = contextsOf(image, subject);
+            idsIn(part, batches).stream()
+                    .filter(id -> isUnknown(image, contexts, id))
+                    .forEach(id -> unknown.add(new Use(id, subject.name())));
+        }
+        return unknown;
+    }
+
+    /** Numbers and GUIDs. A batch that cannot be read has none, and no consumer can read it either. */
+    private static Set<String> idsIn(RecordPart part, List<RecordBatch> batches) {
+        Set<String> ids = new HashSet<>();
+        for (RecordBatch batch : batches) {
+            RecordCursor records = batch.records();
+            while (records.advance()) {
+                DecodedRecord record = records.record();
+                if (part == RecordPart.KEY ? record.hasKey() : record.hasValue()) {
+                    ByteBuffer bytes = part == RecordPart.KEY ? record.keyBuffer() : record.valueBuffer();
+                    SchemaEnvelope.of(part, bytes, record.headers())
+                            .ifPresent(envelope -> ids.add(envelope.schemaId()));
+                }
+            }
+        }
+        return ids;
+    }
+
+    /** A consumer looks for an id in the contexts that have the topic's subject, and else in the default one. */
+    private static Set<String> contextsOf(RegistryImage image, SubjectName subject) {
+        Set<String> contexts = image.contexts().stream()
+                .filter(context -> !image.versionsOf(new SubjectName(context, subject.name()))
+                        .isEmpty())
+                .collect(Collectors.toSet());
+        return contexts.isEmpty() ? Set.of(SubjectName.DEFAULT_CONTEXT) : contexts;
+    }
+
+    private static boolean isUnknown(RegistryImage image, Set<String> contexts, String id) {
+        if (id.contains("-")) {
+            return image.schemasWithGuid(id).isEmpty();
+        }
+        int number = Integer.parseInt(id);
+        return contexts.stream()
+                        .allMatch(context ->
+                                image.schema(new SchemaId(context, number)).isEmpty())
+                && contexts.stream().anyMatch(context -> number - ID_STEP_MAX <= image.highestId(context));
+    }
+
+    /** Copies what the source had when this was called. Returns sentences about what is left out. */
+    public List<String> copyAll() throws IOException {
+        long begunBefore = begunCopies.get();
+        synchronized (this) {
+            if (failure != null && clock.nowMs() - failedAtMs < FAILURE_MEMORY_MS) {
+                throw failure;
+            }
+            if (lastCopy <= begunBefore) {
+                long number = begunCopies.incrementAndGet();
+                try {
+                    notes = copy();
+                } catch (IOException failed) {
+                    failure = failed;
+                    failedAtMs = clock.nowMs();
+                    throw failed;
+                }
+                failure = null;
+                lastCopy = number;
+                areIdsShared = true;
+            }
+            return notes;
+        }
+    }
+
+    private List<String> copy() throws IOException {
+        ForeignRegistry.Reading reading = source.read();
+        List<String> leftOut = new ArrayList<>(reading.notes());
+        try {
+            for (SchemaTransfer part : reading.transfer().inParts()) {
+                leftOut.addAll(store.change(RegistryMerge.of(part)::decide).notes());
+            }
+        } catch (RegistryException refused) {
+            areIdsShared = areIdsShared && refused.fault() != RegistryFault.NOT_PERMITTED;
+            throw new IOException(refused.getMessage(), refused);
+        }
+        source.stored(reading);
+        return leftOut;
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Copies another schema registry into this one, with its ids.
+ *
+ * <p>{@link io.lograft.broker.schema.copy.ForeignRegistry} reads it through Confluent's REST API, for {@code schema
+ * import} and for mirrors. {@link io.lograft.broker.schema.copy.MirroredRegistry} decides when a mirror has to. Both block.
+ */
+package io.lograft.broker.schema.copy;

@@ -1,0 +1,132 @@
+package io.lograft.broker.schema.copy;
+
+import static io.lograft.broker.schema.rest.RestRig.recordWith;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.rest.RestRig;
+import io.lograft.model.SchemaVersion;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One registry is copied into another through its REST API. */
+class RegistryCopyTest {
+    private final RestRig source = new RestRig();
+    private final RestRig target = new RestRig();
+    private final List<String> asked = new ArrayList<>();
+    private Predicate<String> fails = path -> false;
+    private final MirroredRegistry mirror =
+            new MirroredRegistry(new ForeignRegistry(this::fetch), target.store, target.log);
+
+    private String fetch(String path) throws IOException {
+        asked.add(path);
+        if (fails.test(path)) {
+            throw new IOException("it does not answer");
+        }
+        RestRig.Reply reply = source.ask("GET " + path);
+        return reply.status() == 404 ? null : reply.body();
+    }
+
+    private static List<RecordBatch> batchOf(int... ids) {
+        BatchBuilder builder = new BatchBuilder(1 << 20);
+        for (int id : ids) {
+            builder.append(0, null, ByteBuffer.allocate(6).putInt(1, id).array());
+        }
+        return List.of(RecordBatch.of(builder.build(BatchOptions.plain(Compression.GZIP))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void idsGapsDeletionsLevelsAndContextsAreKept(boolean hasListOfSchemas) throws IOException {
+        fails = path -> !hasListOfSchemas && path.startsWith("/schemas?");
+        source.ask("PUT /mode", "{'mode':'IMPORT'}");
+        source.register("z%2Forder", recordWith("a"), ",'id':700,'version':4");
+        source.register("twin", recordWith("a"), ",'id':701");
+        source.register(
+                "a-box", "['null','Order']", ",'id':9,'references':[{'name':'Order','subject':'z/order','version':4}]");
+        source.ask("DELETE /mode");
+        source.register("gone", "'int'");
+        source.ask("DELETE /subjects/gone");
+        source.register(":.eu:s", "'long'");
+        source.ask("PUT /config/twin", "{'compatibility':'FULL'}");
+        source.ask("PUT /config/:.eu:", "{'compatibility':'NONE'}");
+        target.ask("PUT /mode", "{'mode':'READONLY'}");
+
+        assertThat(mirror.copyAll()).isEmpty();
+
+        for (String path : List.of("/schemas?deleted=true", "/config/twin", "/config/:.eu:s?defaultToGlobal=true")) {
+            assertThat(target.ask("GET " + path)).isEqualTo(source.ask("GET " + path));
+        }
+        assertThat(new ForeignRegistry(this::fetch).read().transfer().versions())
+                .extracting(SchemaVersion::subject)
+                .startsWith("z/order", "a-box");
+        RegistryImage copied = target.store.image();
+        mirror.copyAll();
+        assertThat(target.store.image()).isSameAs(copied);
+        target.ask("DELETE /mode");
+        assertThat(target.register("new", "'float'").number("id")).isEqualTo(703);
+    }
+
+    @Test
+    void recordsWaitForTheirSchemaAndKnownOnesAskNothing() throws IOException {
+        source.register("orders-value", "'int'");
+        mirror.copyFor("orders", batchOf(1));
+        source.register("orders-value", "'long'");
+        asked.clear();
+
+        mirror.copyFor("orders", batchOf(1, 1, 2_000_000_000));
+        assertThat(asked).isEmpty();
+        mirror.copyFor("orders", batchOf(77));
+        assertThat(asked).as("bytes that only look like an id").hasSize(1);
+        fails = path -> true;
+        assertThatThrownBy(() -> mirror.copyFor("orders", batchOf(1, 2))).hasMessage("it does not answer");
+        fails = path -> false;
+        mirror.copyFor("orders", batchOf(1, 2));
+
+        assertThat(target.store.image().schemaCount()).isEqualTo(2);
+    }
+
+    @Test
+    void noRecordIsCopiedWhileItsIdHasAnotherSchemaHere() {
+        source.register("orders-value", "'int'");
+        target.register("own", "'string'");
+
+        assertThatThrownBy(() -> mirror.copyFor("orders", batchOf(1)))
+                .hasMessageContaining("the id 1 has another schema");
+        assertThat(target.ask("GET /schemas/ids/1/schema").body()).isEqualTo("\"string\"");
+    }
+
+    @Test
+    void aSubjectThatWasRecreatedAtTheSourceKeepsBothIdsReadable() throws IOException {
+        source.register("s", "'int'");
+        mirror.copyAll();
+        source.ask("DELETE /subjects/s");
+        source.ask("DELETE /subjects/s?permanent=true");
+        source.register("s", "'string'");
+
+        assertThat(mirror.copyAll()).singleElement().asString().contains("keeps the id 1");
+
+        assertThat(target.ask("GET /schemas/ids/1/schema").body()).isEqualTo("\"int\"");
+        assertThat(target.ask("GET /schemas/ids/2/schema").body()).isEqualTo("\"string\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<html>secret</html>", "{\"secret\":1}", "[{\"secret\":1}]", "[\"secret\"]"})
+    void anotherKindOfServerIsNotQuoted(String body) {
+        assertThatThrownBy(() -> new ForeignRegistry(path -> body).read())
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("check its URL")
+                .hasMessageNotContaining("secret");
+    }
+}

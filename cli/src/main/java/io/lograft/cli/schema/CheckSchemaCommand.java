@@ -1,0 +1,55 @@
+package io.lograft.cli.schema;
+
+import io.lograft.broker.text.TerminalText;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.client.Lograft;
+import io.lograft.client.SchemaAdmin;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code schema check}. */
+@Command(
+        name = "check",
+        description = {
+            "Tell whether a subject would take a schema, and change nothing.",
+            "The exit status is 1 if the schema is invalid or incompatible."
+        },
+        footer = {"", "Example:", "  lograft schema check orders-value order.avsc"})
+final class CheckSchemaCommand extends ClusterVerb {
+    private record Checked(String subject, boolean compatible, List<String> reasons, List<String> warnings) {}
+
+    @Mixin
+    private SchemaFile schema;
+
+    @Option(
+            names = "--schema-version",
+            converter = VersionNumber.class,
+            paramLabel = "N",
+            description = "Compare with this version. Default: those that the subject's compatibility level names.")
+    private int version;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) throws IOException {
+        String subject = schema.subject();
+        SchemaAdmin.Compatibility verdict = cluster.admin().schemas().check(subject, schema.read(), version);
+        Checked checked = new Checked(subject, verdict.isCompatible(), verdict.reasons(), verdict.warnings());
+        return Result.of(checked, out -> {
+                    verdict.reasons().forEach(reason -> out.println(TerminalText.escapeLine(reason)));
+                    verdict.warnings().forEach(warning -> out.println("warning: " + TerminalText.escapeLine(warning)));
+                    if (verdict.isCompatible()) {
+                        out.println("the schema is compatible with " + subject);
+                    }
+                })
+                .then(() -> {
+                    if (!verdict.isCompatible()) {
+                        throw new CliFailure("INCOMPATIBLE_SCHEMA", "the schema is incompatible with " + subject);
+                    }
+                });
+    }
+}

@@ -1,0 +1,50 @@
+package io.lograft.cli.schema;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.client.Lograft;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.Amount;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code schema delete}. */
+@Command(
+        name = "delete",
+        description = {
+            "Delete a subject or one version: softly first, and then with --permanent.",
+            "A softly deleted schema is still served by its id, so its records stay readable."
+        },
+        footer = {"", "Example:", "  lograft schema delete orders-value --schema-version 2"})
+final class DeleteSchemaCommand extends ClusterVerb {
+    private record Deleted(String subject, List<Integer> versions, boolean permanent) {}
+
+    @Parameters(paramLabel = "SUBJECT", description = "The subject.")
+    private String subject;
+
+    @Option(
+            names = "--schema-version",
+            converter = VersionNumber.class,
+            paramLabel = "N",
+            description = "Only this version, or latest. Default: all.")
+    private Integer version;
+
+    @Option(names = "--permanent", description = "Remove what is softly deleted already.")
+    private boolean isPermanent;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        SchemaAdmin schemas = cluster.admin().schemas();
+        SchemaAdmin.Deletion deletion = isPermanent ? SchemaAdmin.Deletion.PERMANENT : SchemaAdmin.Deletion.SOFT;
+        List<Integer> versions = version == null
+                ? schemas.deleteSubject(subject, deletion)
+                : List.of(schemas.deleteVersion(subject, version, deletion));
+        return Result.of(
+                new Deleted(subject, versions, isPermanent),
+                "deleted " + Amount.of(versions.size(), "version") + " of " + subject
+                        + (isPermanent ? " permanently" : " softly"));
+    }
+}

@@ -1,0 +1,136 @@
+package io.lograft.cli.schema;
+
+import io.lograft.broker.app.schema.HttpRegistry;
+import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.broker.schema.copy.ForeignRegistry;
+import io.lograft.broker.text.TerminalText;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Patience;
+import io.lograft.cli.Result;
+import io.lograft.cli.TimeSpan;
+import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.Amount;
+import io.lograft.model.SchemaTransfer;
+import io.lograft.model.SchemaVersion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code schema import}. */
+@Command(
+        name = "import",
+        description = {
+            "Copy another schema registry into this cluster, with all ids, versions, contexts and compatibility levels.",
+            "It deletes nothing, and can be repeated. It stops if an id has another schema here."
+        },
+        footer = {"", "Example:", "  lograft schema import --from http://registry:8081"})
+final class ImportSchemasCommand extends ClusterVerb {
+    private record Imported(long subjects, int versions, int changed, List<String> notes) {}
+
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "URL",
+            description =
+                    "A registry with Confluent's REST API. Several URLs, with commas between, are tried in order.")
+    private String urls;
+
+    @Option(
+            names = "--from-security",
+            paramLabel = "DIR",
+            description = "Its security directory. Each file is optional: ca.crt, user and password, token, tls.crt and"
+                    + " tls.key.")
+    private Path securityDirectory;
+
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Keep running, and copy what is new. With --output json, each line is one document.")
+    private boolean isFollowing;
+
+    @Option(
+            names = "--interval",
+            converter = TimeSpan.class,
+            paramLabel = "TIME",
+            description = "With --follow, the pause between two readings. Default: 5s.")
+    private Duration interval = Duration.ofSeconds(5);
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        ForeignRegistry source = new ForeignRegistry(registry());
+        SchemaAdmin schemas = cluster.admin().schemas();
+        try {
+            Result first = shown(copy(source, schemas));
+            if (!isFollowing) {
+                return first;
+            }
+            context.print(first);
+        } catch (IOException failed) {
+            throw new CliFailure("UNAVAILABLE", failed.getMessage());
+        }
+        follow(context, source, schemas);
+        return Result.NONE;
+    }
+
+    private HttpRegistry registry() {
+        try {
+            return new HttpRegistry(RegistryAddress.parseAll(urls), Optional.ofNullable(securityDirectory));
+        } catch (IllegalArgumentException wrong) {
+            throw wrongUsage("--from: " + wrong.getMessage());
+        }
+    }
+
+    /** Outlasts an outage of either side, and tells of it once. */
+    private void follow(CliContext context, ForeignRegistry source, SchemaAdmin schemas) throws InterruptedException {
+        Patience patience = Patience.unlimited();
+        boolean wasAnswered = true;
+        while (context.out().deliver() && patience.pause(interval.toMillis())) {
+            try {
+                Imported imported = copy(source, schemas);
+                if (imported.changed() > 0) {
+                    context.print(shown(imported));
+                }
+                wasAnswered = true;
+            } catch (IOException | LograftException failed) {
+                if (failed instanceof LograftException refused
+                        && !refused.code().isRetriable()) {
+                    throw refused;
+                }
+                if (wasAnswered) {
+                    context.err().println("waiting: " + failed.getMessage());
+                }
+                wasAnswered = false;
+            }
+        }
+    }
+
+    private static Imported copy(ForeignRegistry source, SchemaAdmin schemas) throws IOException {
+        ForeignRegistry.Reading reading = source.read();
+        SchemaTransfer.Outcome outcome = schemas.importAll(reading.transfer());
+        source.stored(reading);
+        List<SchemaVersion> versions = reading.transfer().versions();
+        return new Imported(
+                versions.stream().map(SchemaVersion::subject).distinct().count(),
+                versions.size(),
+                outcome.changedCount(),
+                Stream.concat(reading.notes().stream(), outcome.notes().stream())
+                        .toList());
+    }
+
+    private static Result shown(Imported imported) {
+        return Result.of(imported, out -> {
+            out.println("the source has " + Amount.of(imported.versions(), "version") + " of "
+                    + Amount.of(imported.subjects(), "subject") + "; made " + Amount.of(imported.changed(), "change")
+                    + " here");
+            imported.notes().forEach(note -> out.println("note: " + TerminalText.escapeLine(note)));
+        });
+    }
+}

@@ -1,0 +1,33 @@
+package io.lograft.cli.schema;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.client.Lograft;
+import io.lograft.model.SchemaVersion;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code schema register}. */
+@Command(
+        name = "register",
+        description = "Add a schema to a subject as its next version. If the subject has it already, nothing changes.",
+        footer = {
+            "",
+            "Examples:",
+            "  lograft schema register orders-value order.avsc",
+            "  lograft schema register orders-value order.proto --reference money.proto=money"
+        })
+final class RegisterSchemaCommand extends ClusterVerb {
+    @Mixin
+    private SchemaFile schema;
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) throws IOException {
+        SchemaVersion added = cluster.admin().schemas().register(schema.subject(), schema.read());
+        return Result.of(
+                SchemaListings.VersionRow.of(added),
+                "the schema is version " + added.version() + " of " + added.subject() + ", with the id " + added.id());
+    }
+}

@@ -1,0 +1,19 @@
+package io.lograft.cli.schema;
+
+import io.lograft.cli.NounCommand;
+import picocli.CommandLine.Command;
+
+/** {@code schema …}. */
+@Command(
+        name = "schema",
+        description = "Register and inspect the schemas of records, in Avro, Protobuf and JSON Schema.",
+        subcommands = {
+            SchemaListings.ListSubjects.class,
+            SchemaListings.DescribeSchema.class,
+            RegisterSchemaCommand.class,
+            CheckSchemaCommand.class,
+            SchemaConfigCommand.class,
+            DeleteSchemaCommand.class,
+            ImportSchemasCommand.class
+        })
+public final class SchemaCommand extends NounCommand {}
