@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the segments of a running broker, whose last one may end in zeros. */
+/** Reads the segments of a running broker, whose last one may end within a batch. */
 final class LiveSegments {
     private LiveSegments() {}
 
@@ -16,7 +16,7 @@ final class LiveSegments {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
         List<BatchHeader> headers = new ArrayList<>();
         int at = 0;
-        while (at + BatchHeader.SIZE_BYTES <= bytes.limit() && bytes.get(at + BatchHeader.MAGIC_POSITION) != 0) {
+        while (at + BatchHeader.SIZE_BYTES <= bytes.limit()) {
             headers.add(BatchHeader.read(bytes, at));
             at += headers.getLast().sizeBytes();
         }

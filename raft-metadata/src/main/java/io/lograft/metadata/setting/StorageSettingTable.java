@@ -23,6 +23,11 @@ public final class StorageSettingTable {
                     + " default is half of the limit of the process (ulimit -n), less 512 for connections and metadata,"
                     + " and at most 4096.");
 
+    public static final Setting<Integer> JOURNAL_BYTES = ROWS.broker("log.journal.bytes", intsFrom(0))
+            .byDefault(64 << 20)
+            .described("The size of the journal in each log directory, which lets all partitions there share one fsync."
+                    + " It takes at most a hundredth of the disk. With 0, each partition fsyncs its own files.");
+
     public static final Setting<Long> MOVE_BYTES_PER_SECOND = ROWS.broker(
                     "replica.alter.log.dirs.io.max.bytes.per.second",
                     longsFrom(1).adjustedTo(1 << 20, Long.MAX_VALUE).orNoLimit())

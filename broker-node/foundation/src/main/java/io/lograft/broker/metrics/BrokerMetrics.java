@@ -33,6 +33,9 @@ public interface BrokerMetrics {
         public void flushTook(long nanos) {}
 
         @Override
+        public void journaled(int rounds, int bytes, int declinedRounds) {}
+
+        @Override
         public void commitTook(long nanos) {}
 
         @Override
@@ -72,8 +75,11 @@ public interface BrokerMetrics {
     /** An append to the page cache. */
     void appendTook(long nanos);
 
-    /** One round of fsyncs of one partition. */
+    /** One round of fsyncs of one partition, or one fsync of a journal. */
     void flushTook(long nanos);
+
+    /** A journal has made so many partitions' rounds durable, with so many bytes of batches, and has declined others. */
+    void journaled(int rounds, int bytes, int declinedRounds);
 
     /** From a batch's arrival to its acknowledgement, acks=all. */
     void commitTook(long nanos);

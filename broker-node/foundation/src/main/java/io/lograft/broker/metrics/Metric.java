@@ -113,7 +113,10 @@ public enum Metric {
             "The time from a batch's arrival to its acknowledgement, with acks=all."),
     APPEND_TIME(Section.RECORDS, Type.SUMMARY, "lograft_append_seconds", "The time of one append to the page cache."),
     FLUSH_TIME(
-            Section.RECORDS, Type.SUMMARY, "lograft_flush_seconds", "The time of one round of fsyncs of a partition."),
+            Section.RECORDS,
+            Type.SUMMARY,
+            "lograft_flush_seconds",
+            "The time of one round of fsyncs of a partition, or of one fsync of a journal."),
     COMMIT_HISTOGRAM(
             Section.RECORDS,
             Type.HISTOGRAM,
@@ -360,6 +363,21 @@ public enum Metric {
             Type.COUNTER,
             "lograft_log_deleted_bytes",
             "Bytes that were removed, by retention or on request."),
+    JOURNAL_ROUNDS(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_journal_rounds",
+            "Flushes of a partition that shared an fsync of the journal with others."),
+    JOURNAL_BYTES(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_journal_bytes",
+            "Bytes of batches that were written to the journal, besides their segments."),
+    JOURNAL_DECLINED_ROUNDS(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_journal_declined_rounds",
+            "Flushes of a partition that took an fsync of their own, because the journal had no room."),
     COMPACTION_DIRTY_RATIO(
             Section.COMPACTION,
             Type.GAUGE,

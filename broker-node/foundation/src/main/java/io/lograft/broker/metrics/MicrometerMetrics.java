@@ -41,6 +41,9 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     private final Counter followerFetchedBytes = counter(Metric.FOLLOWER_FETCHED_BYTES);
     private final Counter deletedSegments = counter(Metric.DELETED_SEGMENTS);
     private final Counter deletedBytes = counter(Metric.DELETED_BYTES);
+    private final Counter journalRounds = counter(Metric.JOURNAL_ROUNDS);
+    private final Counter journalBytes = counter(Metric.JOURNAL_BYTES);
+    private final Counter journalDeclinedRounds = counter(Metric.JOURNAL_DECLINED_ROUNDS);
     private final Counter uncleanElections = counter(Metric.UNCLEAN_ELECTIONS);
     private final Counter resolvedTransactions = counter(Metric.RESOLVED_TRANSACTIONS);
     private final Timer appendTime = timer(Metric.APPEND_TIME);
@@ -152,6 +155,13 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
     public void flushTook(long nanos) {
         flushTime.record(nanos, TimeUnit.NANOSECONDS);
         flushTimes.record(nanos);
+    }
+
+    @Override
+    public void journaled(int rounds, int bytes, int declinedRounds) {
+        journalRounds.increment(rounds);
+        journalBytes.increment(bytes);
+        journalDeclinedRounds.increment(declinedRounds);
     }
 
     @Override

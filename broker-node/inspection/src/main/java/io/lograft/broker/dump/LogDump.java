@@ -14,9 +14,11 @@ import java.util.Set;
 public final class LogDump {
     private final DumpOutput out;
     private final DumpOptions options;
+    private final JournalDump journals;
 
     private LogDump(DumpOutput out) {
         this.out = out;
+        this.journals = new JournalDump(out);
         this.options = out.options();
     }
 
@@ -51,7 +53,7 @@ public final class LogDump {
                 RemoteDump.dump(out, path + "/" + name);
             }
         } else if (isPartition(names)) {
-            PartitionDump.dump(out, path);
+            PartitionDump.dump(out, journals, path);
         } else if (isLogDirectory(names)) {
             logDirectory(path, names);
         } else {
@@ -75,7 +77,10 @@ public final class LogDump {
     private void logDirectory(String path, List<String> names) throws IOException {
         for (String name : names) {
             String child = path + "/" + name;
-            if (!ReadOnlyFiles.isDirectory(child) && !SideFiles.dump(out, child) && !isOurs(name)) {
+            if (!ReadOnlyFiles.isDirectory(child)
+                    && !SideFiles.dump(out, child)
+                    && !journals.dump(child)
+                    && !isOurs(name)) {
                 out.notice(child, -1, -1, "not a file of a log directory");
             }
         }
@@ -85,7 +90,7 @@ public final class LogDump {
                 continue;
             }
             if (FileNames.isPartition(name)) {
-                PartitionDump.dump(out, child);
+                PartitionDump.dump(out, journals, child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
             } else if (MetadataDump.isMetadata(child)) {
@@ -107,7 +112,7 @@ public final class LogDump {
     private void file(String path) throws IOException {
         String name = FileNames.of(path);
         OptionalLong base = FileNames.leadingOffset(name);
-        if (SideFiles.dump(out, path)) {
+        if (SideFiles.dump(out, path) || journals.dump(path)) {
             return;
         }
         if (RemoteDump.isRemote(name)) {
@@ -117,7 +122,7 @@ public final class LogDump {
         } else if (base.isPresent() && isIndex(name)) {
             index(path, name, base.getAsLong());
         } else if (base.isPresent()) {
-            new PartitionDump(out, FileNames.parent(path)).dumpSegment(base.getAsLong(), name);
+            new PartitionDump(out, journals, FileNames.parent(path)).dumpSegment(base.getAsLong(), name);
         } else {
             throw new IOException(path + " is not a known type of file");
         }
@@ -133,7 +138,7 @@ public final class LogDump {
         if (!options.isVerifying()) {
             IndexDump.dump(out, path, base);
         } else if (ReadOnlyFiles.exists(FileNames.parent(path) + "/" + log)) {
-            new PartitionDump(out, FileNames.parent(path)).dumpSegment(base, log);
+            new PartitionDump(out, journals, FileNames.parent(path)).dumpSegment(base, log);
         } else {
             throw new IOException(path + " cannot be checked without " + log + " beside it");
         }

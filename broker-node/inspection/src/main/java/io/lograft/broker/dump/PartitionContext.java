@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param directory of the partition
  * @param bases offsets at which segments begin, ascending
  * @param isClean the last stop was clean, so nothing may be torn
- * @param durableOffset all below was flushed, or committed, by the last checkpoint
+ * @param durableOffset all below was flushed, or committed, by the last checkpoint, and is not left to a journal
  * @param compactedTo gaps between batches below this are legal
  * @param logStartOffset by the last checkpoint
  * @param epochs from the leader epoch checkpoint; empty where it is missing or damaged
@@ -28,12 +28,12 @@ record PartitionContext(
         long logStartOffset,
         Optional<EpochHistory> epochs) {
 
-    static PartitionContext of(String directory, boolean isCompacted) throws IOException {
+    static PartitionContext of(String directory, boolean isCompacted, long journaledFrom) throws IOException {
         String name = FileNames.of(directory);
         String parent = FileNames.parent(directory);
         List<String> names = ReadOnlyFiles.list(directory).orElse(List.of());
         boolean isPartition = FileNames.isPartition(name);
-        long durable = isPartition ? durableOffset(parent, name, directory) : 0;
+        long durable = isPartition ? Math.min(journaledFrom, durableOffset(parent, name, directory)) : 0;
         boolean isClean = ReadOnlyFiles.exists(parent + "/" + FileNames.CLEAN)
                 || ReadOnlyFiles.exists(parent + "/" + FileNames.KAFKA_CLEAN);
         Optional<EpochHistory> epochs =

@@ -16,13 +16,15 @@ final class PartitionDump {
     private final DumpOptions options;
     private final PartitionContext surroundings;
     private final LogChecks checks;
+    private final JournalDump journals;
     private final String directory;
 
-    PartitionDump(DumpOutput out, String directory) throws IOException {
+    PartitionDump(DumpOutput out, JournalDump journals, String directory) throws IOException {
         this.out = out;
         this.options = out.options();
         this.directory = directory;
-        this.surroundings = PartitionContext.of(directory, options.isCompacted());
+        this.surroundings = PartitionContext.of(directory, options.isCompacted(), journals.journaledFrom(directory));
+        this.journals = journals;
         this.checks = new LogChecks(out, surroundings);
     }
 
@@ -31,12 +33,12 @@ final class PartitionDump {
      * moments, or from a half-done write: it is reported only if it is found again while no file came or went, or
      * always.
      */
-    static void dump(DumpOutput out, String directory) throws IOException {
+    static void dump(DumpOutput out, JournalDump journals, String directory) throws IOException {
         List<Document> previous = List.of();
         for (int attempt = 1; ; attempt++) {
             Optional<List<String>> before = ReadOnlyFiles.list(directory);
             out.begin();
-            new PartitionDump(out, directory).dump(before);
+            new PartitionDump(out, journals, directory).dump(before);
             List<Document> problems = out.problemsHeld();
             boolean isStill =
                     problems.equals(previous) && ReadOnlyFiles.list(directory).equals(before);
@@ -81,7 +83,7 @@ final class PartitionDump {
         boolean isOfSegment = FileNames.offset(name, FileNames.LOG).isPresent()
                 || FileNames.offset(name, FileNames.OFFSET_INDEX).isPresent()
                 || FileNames.offset(name, FileNames.TIME_INDEX).isPresent();
-        if (isOfSegment || (!SideFiles.dump(out, path) && !isLeftover(name))) {
+        if (isOfSegment || (!SideFiles.dump(out, path) && !journals.dump(path) && !isLeftover(name))) {
             if (!isOfSegment) {
                 out.notice(path, -1, -1, "not a file of a partition");
             }

@@ -110,7 +110,7 @@ final class RemoteDump {
         byte[] last = read(file, Math.max(0, storedBytes - ObjectTrailer.SIZE_BYTES), ObjectTrailer.SIZE_BYTES);
         Optional<ObjectTrailer> found = ObjectTrailer.decode(ByteBuffer.wrap(last), storedBytes);
         SegmentDump.dumpBatches(
-                out, file, baseOffset, found.map(ObjectTrailer::sizeBytes).orElse(storedBytes));
+                out, file, baseOffset, 0, found.map(ObjectTrailer::sizeBytes).orElse(storedBytes));
         ObjectTrailer trailer = found.orElseThrow(() -> StoreException.damaged(key, "its trailer is missing"));
         ObjectIndex index = ObjectIndex.decode(key, read(file, trailer.sizeBytes(), trailer.indexBytes()));
         for (ObjectIndex.Chunk chunk : index.chunks()) {

@@ -8,7 +8,6 @@ import io.lograft.broker.dump.format.GroupDocuments;
 import io.lograft.broker.group.runtime.GroupRecordCodec;
 import io.lograft.broker.log.io.ReadOnlyFiles;
 import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
-import io.lograft.broker.log.state.ZerosAhead;
 import io.lograft.record.BatchFault;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchValidator;
@@ -26,6 +25,8 @@ import java.util.Optional;
  */
 final class SegmentDump {
     private static final int ATTEMPTS = 3;
+    /** A broker of 0.3.0 writes up to so many zeros behind the last batch of a segment. */
+    private static final int ZEROS_BYTES_MAX = 128 << 10;
 
     private record OfGroupLog(Document.Typed group) {}
 
@@ -47,14 +48,15 @@ final class SegmentDump {
         this.checks = checks;
     }
 
-    /** Shows or checks the batches with which a file begins. They stand alone, and none may be torn. */
-    static void dumpBatches(DumpOutput out, ReadOnlyFile file, long baseOffset, long sizeBytes) throws IOException {
+    /** Shows or checks a run of batches in a file that is no segment. They stand alone, and none may be torn. */
+    static void dumpBatches(DumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
+            throws IOException {
         PartitionContext alone =
                 new PartitionContext(FileNames.parent(file.path()), List.of(), true, 0, 0, 0, Optional.empty());
         SegmentDump dump = new SegmentDump(out, alone, new LogChecks(out, alone));
         dump.path = file.path();
         dump.base = baseOffset;
-        dump.walk(file, 0, sizeBytes, Optional.empty());
+        dump.walk(file, position, position + sizeBytes, Optional.empty());
     }
 
     /** Shows or checks the segment; false where its end is torn, so that nothing can follow. */
@@ -317,11 +319,11 @@ final class SegmentDump {
 
     private static boolean isWrittenAhead(ReadOnlyFile file, long position, long sizeBytes) throws IOException {
         // A batch that was torn within its header begins with zeros too.
-        if (sizeBytes < BatchHeader.SIZE_BYTES || sizeBytes > ZerosAhead.BYTES_MAX) {
+        if (sizeBytes < BatchHeader.SIZE_BYTES || sizeBytes > ZEROS_BYTES_MAX) {
             return false;
         }
         ByteBuffer rest = ByteBuffer.allocate((int) sizeBytes);
         file.read(rest, position);
-        return ZerosAhead.matches(rest.flip());
+        return rest.flip().equals(ByteBuffer.allocate(rest.limit()));
     }
 }

@@ -82,6 +82,23 @@ final class FormatDocumentTest {
         assertThat(Dumps.verify(root).problems()).isZero();
     }
 
+    @Test
+    void aBlockOfTheJournalIsAsShown() throws IOException {
+        Path journal = root.toPath().resolve("1122334455667788.journal");
+        Files.write(journal, hex(blocks("journal.md", "## Example").getFirst()));
+
+        Dumps.Result result = Dumps.run(journal.toFile(), DumpOptions::withRecords);
+
+        assertThat(result.kind("journal-block"))
+                .singleElement()
+                .asString()
+                .endsWith("sequence=1 neededFrom=0 entries=1");
+        assertThat(result.kind("journal-entry"))
+                .containsExactly("journal-entry topicId=" + new TopicId(7, 9)
+                        + " partition=0 mark=1 baseOffset=5 nextOffset=6 segmentPosition=284 sizeBytes=69");
+        assertThat(result.kind("record")).singleElement().asString().contains("offset=5");
+    }
+
     private static void append(PartitionLog log, BatchOptions options, long timestampMs, int epoch, String... values)
             throws IOException {
         BatchBuilder builder = new BatchBuilder(1 << 10);

@@ -60,7 +60,7 @@ final class LiveDumpTest {
     }
 
     @Test
-    void zerosThatABrokerHasWrittenAheadAreNotWorthAWord() throws IOException {
+    void zerosThatAnEarlierVersionHasWrittenAheadAreNotWorthAWord() throws IOException {
         SampleDirectory sample = SampleDirectory.open(root);
         sample.flush();
         String name = String.format(

@@ -5,6 +5,8 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore.OpenMode;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.journal.JournalWrite;
+import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
@@ -46,7 +48,12 @@ final class FlushLedger {
     private final List<Snapshot> snapshots = new ArrayList<>();
     private final List<LogFile> unforced = new ArrayList<>();
     private final FollowerCache followerCache = new FollowerCache();
+    private final JournalLink link;
     private long flushedOffset;
+    /** The segment that was active in the last round, and its size then. Null after a truncation. */
+    private Segment flushedSegment;
+
+    private int flushedBytes;
     private EpochHistory writtenEpochs;
     private long names;
     private long durableNames;
@@ -57,9 +64,12 @@ final class FlushLedger {
     private long partialBase = -1;
     private long nextPartialBytes;
 
-    FlushLedger(PartitionFiles files, long flushedOffset, EpochHistory writtenEpochs) {
+    FlushLedger(PartitionFiles files, JournalLink link, Segment active, EpochHistory writtenEpochs) {
         this.files = files;
-        this.flushedOffset = flushedOffset;
+        this.link = link;
+        this.flushedOffset = active.nextOffset();
+        this.flushedSegment = active;
+        this.flushedBytes = active.sizeBytes();
         this.writtenEpochs = writtenEpochs;
     }
 
@@ -67,7 +77,17 @@ final class FlushLedger {
         return flushedOffset;
     }
 
-    /** All below is durable, with the side files. */
+    /** True if the segments below this base offset are durable by themselves, so that they may leave the log. */
+    boolean isSettledBelow(long baseOffset) {
+        return flushedOffset >= baseOffset && !link.hasMarkBelow(baseOffset);
+    }
+
+    /** See {@link JournalLink#leave}. */
+    void leaveJournal() throws IOException {
+        link.leave();
+    }
+
+    /** All below is durable, in the segments or in the journal, with the side files. */
     long recoveryPoint() {
         return sealed.isEmpty()
                 ? flushedOffset
@@ -129,7 +149,17 @@ final class FlushLedger {
         }
     }
 
-    FlushRound begin(Segment active, EpochHistory epochs, long truncations) {
+    /** The bytes that the active segment has beyond the flushed offset. All of them count after a truncation. */
+    int unflushedBytes(Segment active) {
+        return active.sizeBytes() - (active == flushedSegment ? flushedBytes : 0);
+    }
+
+    /** True while a closed segment waits for its fsync. */
+    boolean hasSealed() {
+        return !sealed.isEmpty();
+    }
+
+    FlushRound begin(Segment active, EpochHistory epochs, long truncations, Optional<LogJournal> journal) {
         Check.that(underWay == null, "a flush round is under way already");
         List<LogFile> toForce = new ArrayList<>();
         for (Segment segment : sealed) {
@@ -137,18 +167,23 @@ final class FlushLedger {
         }
         if (active.nextOffset() > flushedOffset) {
             toForce.add(active.log());
-            active.roundBegins();
         }
         toForce.addAll(unforced);
         FlushRound.Work work = new FlushRound.Work(
                 active.nextOffset(),
+                active,
+                active.sizeBytes(),
                 truncations,
                 toForce,
                 List.copyOf(sealed),
                 epochs.equals(writtenEpochs) ? null : epochs,
                 names,
-                durableNames);
-        underWay = new FlushRound(files, work, followerCache.take());
+                durableNames,
+                link.change(journal, active, unflushedBytes(active)));
+        boolean isOnlyGrowth = sealed.isEmpty() && unforced.isEmpty() && work.epochs() == null && names == durableNames;
+        Optional<JournalWrite> write =
+                journal.filter(usable -> isOnlyGrowth).flatMap(usable -> link.write(usable, active, flushedBytes));
+        underWay = new FlushRound(files, work, write, followerCache.take());
         return underWay;
     }
 
@@ -158,8 +193,12 @@ final class FlushLedger {
         underWay = null;
         FlushRound.Work work = round.work();
         if (!round.isDone() || work.truncations() != truncations) {
+            link.discarded(round);
             return false;
         }
+        link.completed(round);
+        flushedSegment = work.active();
+        flushedBytes = work.activeBytes();
         flushedOffset = Math.max(flushedOffset, work.endOffset());
         durableNames = work.names();
         sealed.removeAll(work.sealed());
@@ -232,6 +271,7 @@ final class FlushLedger {
     /** Nothing is left from this offset on; deletes the snapshots above it. */
     void truncatedTo(long endOffset) throws IOException {
         flushedOffset = Math.min(flushedOffset, endOffset);
+        flushedSegment = null;
         snapshots.removeIf(snapshot -> snapshot.offset() > endOffset);
         partials = null;
         partialBase = -1;

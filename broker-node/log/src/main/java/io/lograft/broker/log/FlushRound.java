@@ -1,15 +1,19 @@
 package io.lograft.broker.log;
 
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.journal.JournalWrite;
 import io.lograft.broker.log.state.EpochHistory;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One round of fsyncs of one partition. Made on the partition's loop by {@link PartitionLog#beginFlush}, run on a flush
  * thread, given back on the loop to {@link PartitionLog#completeFlush} whether it failed or not. Rounds of different
  * partitions are independent; of one partition at most one may be under way.
+ *
+ * <p>A round that has a {@link #journalWrite} need not be run if the journal has made that durable.
  */
 public final class FlushRound {
 
@@ -17,6 +21,8 @@ public final class FlushRound {
      * The files and state that the round makes durable.
      *
      * @param endOffset log end when it began
+     * @param active the segment that was written to then
+     * @param activeBytes its size then
      * @param truncations how often the log had been truncated by then
      * @param files to be forced, in this order
      * @param sealed segments that are durable with all their files after it
@@ -25,21 +31,28 @@ public final class FlushRound {
      */
     record Work(
             long endOffset,
+            Segment active,
+            int activeBytes,
             long truncations,
             List<LogFile> files,
             List<Segment> sealed,
             EpochHistory epochs,
             long names,
-            long namesBefore) {}
+            long namesBefore,
+            JournalLink.Change marks) {}
 
     private final PartitionFiles directory;
     private final Work work;
     /** Null for none. */
     private final FollowerCache.Eviction eviction;
 
+    private final Optional<JournalWrite> journalWrite;
+    private boolean hasMarked;
     private boolean isDone;
 
-    FlushRound(PartitionFiles directory, Work work, FollowerCache.Eviction eviction) {
+    FlushRound(
+            PartitionFiles directory, Work work, Optional<JournalWrite> journalWrite, FollowerCache.Eviction eviction) {
+        this.journalWrite = journalWrite;
         this.eviction = eviction;
         this.directory = directory;
         this.work = work;
@@ -48,6 +61,11 @@ public final class FlushRound {
     /** All below this is on the disk after the round. */
     public long endOffset() {
         return work.endOffset();
+    }
+
+    /** Empty unless the journal can do all the work of this round. */
+    public Optional<JournalWrite> journalWrite() {
+        return journalWrite;
     }
 
     /**
@@ -59,12 +77,15 @@ public final class FlushRound {
             for (LogFile file : work.files()) {
                 file.force();
             }
+            hasMarked = work.marks().apply(directory);
         } catch (ClosedChannelException closedMeanwhile) {
             return;
         }
         if (work.epochs() != null) {
             directory.writeEpochs(work.epochs());
-        } else if (work.names() != work.namesBefore()) {
+        } else if (work.names() != work.namesBefore()
+                || hasMarked
+                || work.marks().ending() != null) {
             directory.store().syncDirectory(directory.directory());
         }
         isDone = true;
@@ -77,8 +98,13 @@ public final class FlushRound {
         }
     }
 
-    boolean isDone() {
-        return isDone;
+    /** True once the round has been run to its end, or the journal has done its work. */
+    public boolean isDone() {
+        return isDone || journalWrite.filter(JournalWrite::isDurable).isPresent();
+    }
+
+    boolean hasMarked() {
+        return hasMarked;
     }
 
     Work work() {

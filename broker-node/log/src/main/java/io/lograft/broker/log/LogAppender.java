@@ -55,7 +55,6 @@ final class LogAppender {
         contents.note(placed, batch, batch.position(), nowMs);
         contents.tail().append(new Tail.Entry(placed.baseOffset(), placed.nextOffset(), batch.slice(), nowMs));
         contents.publish();
-        contents.active().writeZerosAhead(contents.config().segmentBytes());
         return AppendResult.Appended.of(List.of(placed), size);
     }
 
@@ -94,7 +93,6 @@ final class LogAppender {
             contents.publish();
             left = left.subList(run.size(), left.size());
         }
-        contents.active().writeZerosAhead(contents.config().segmentBytes());
         return AppendResult.Appended.of(headers, batches.remaining());
     }
 

@@ -5,6 +5,7 @@ import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.RemoteSpan;
 import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +31,7 @@ final class LogContents {
     private long truncations;
     private volatile LogView view;
 
-    LogContents(PartitionFiles files, LogConfig config, LogRecovery.Opened opened) throws IOException {
+    LogContents(PartitionId id, PartitionFiles files, LogConfig config, LogRecovery.Opened opened) throws IOException {
         this.files = files;
         this.config = config;
         this.flushMode = opened.metadata().flushMode();
@@ -39,7 +40,7 @@ final class LogContents {
         this.epochs = opened.epochs();
         this.producers = opened.producers();
         this.tail = new Tail(config.tail());
-        this.ledger = new FlushLedger(files, active().nextOffset(), opened.writtenEpochs());
+        this.ledger = new FlushLedger(files, new JournalLink(files, id), active(), opened.writtenEpochs());
         segmentsChanged();
         publish();
     }
@@ -127,7 +128,6 @@ final class LogContents {
     void roll() throws IOException {
         Segment full = active();
         full.cutRemainsOfFailure();
-        full.cutZeros();
         full.seal();
         segments.add(Segment.create(files, full.nextOffset()));
         ledger.sealed(full, producers, epochs.lastEpoch());

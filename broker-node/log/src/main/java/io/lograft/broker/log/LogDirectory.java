@@ -7,6 +7,8 @@ import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.FittedName;
 import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.journal.DirectoryJournals;
+import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -74,6 +76,7 @@ public final class LogDirectory implements AutoCloseable {
     private final OffsetTable recoveryPoints;
     private final OffsetTable highWatermarks;
     private final OffsetTable logStarts;
+    private final DirectoryJournals journals;
     private Optional<Identity> identity;
     private boolean hasFailed;
     private boolean isLossKnown;
@@ -82,6 +85,7 @@ public final class LogDirectory implements AutoCloseable {
         this.store = store;
         this.lock = lock;
         this.bootId = bootId;
+        this.journals = new DirectoryJournals(store);
         if (!bootId.isEmpty() && bootId.equals(WholeFile.readText(store, FAILED_BOOT_ID))) {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
@@ -232,7 +236,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a partition's log; recovers it where the last stop was not clean.
+     * Opens a partition's log; replays the journal and recovers it where the last stop was not clean.
      *
      * @throws CorruptLogException if the replica is lost
      */
@@ -242,8 +246,18 @@ public final class LogDirectory implements AutoCloseable {
                 lastStop.isClean(),
                 recoveryPoints.offset(name),
                 highWatermarks.offset(name),
-                logStarts.offset(name, -1));
-        return new PartitionLog(name, files, config, LogRecovery.open(files, config, known, nowMs));
+                logStarts.offset(name, -1),
+                0);
+        JournalReplay replay = JournalReplay.run(files, journals);
+        PartitionLog log =
+                new PartitionLog(name, files, config, LogRecovery.open(files, config, replay.addTo(known), nowMs));
+        try {
+            replay.finish();
+        } catch (IOException failed) {
+            log.abandon();
+            throw failed;
+        }
+        return log;
     }
 
     /**
@@ -273,6 +287,28 @@ public final class LogDirectory implements AutoCloseable {
         store.syncDirectory("");
         PartitionFiles renamed = new PartitionFiles(store, name.toString());
         return new PartitionLog(name, renamed, config, LogRecovery.empty(renamed, metadata, isNameUsed));
+    }
+
+    /** See {@link DirectoryJournals#begin}. */
+    public Optional<LogJournal> beginJournal(int sizeBytesMax) throws IOException {
+        return journals.begin(sizeBytesMax);
+    }
+
+    /**
+     * Deletes the journals of crashed processes, once all logs have been opened. One stays if a log that could not be
+     * opened relies on it. Any thread. Costs an fsync for each partition.
+     */
+    public void deleteFormerJournals() throws IOException {
+        journals.deleteFormer(partitionDirectories());
+    }
+
+    /** True if the directory had a journal when it was opened. */
+    public boolean hasFormerJournals() {
+        return journals.hasFormer();
+    }
+
+    private List<String> partitionDirectories() throws IOException {
+        return names().stream().map(TopicPartition::toString).toList();
     }
 
     /** True for a file of a partition that its next opening deletes, and another thread may be deleting now. */
@@ -355,6 +391,7 @@ public final class LogDirectory implements AutoCloseable {
      */
     public void closeCleanly() throws IOException {
         Check.that(!hasFailed, store + " has failed and cannot be closed cleanly");
+        journals.closeCleanly(partitionDirectories());
         if (isLossKnown) {
             WholeFile.replaceText(store, CLEAN, bootId);
         }
@@ -364,8 +401,8 @@ public final class LogDirectory implements AutoCloseable {
     /** Unlocks, without the mark. */
     @Override
     public void close() {
-        try {
-            lock.close();
+        try (lock) {
+            journals.close();
         } catch (IOException e) {
             // The lock goes with the process at the latest.
             return;

@@ -6,7 +6,6 @@ import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.log.state.SegmentSummary;
-import io.lograft.broker.log.state.ZerosAhead;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ import java.util.Set;
  * verifies all batches from the last snapshot below the recovery point on, cuts a torn tail, and fsyncs the rest. Runs
  * once per log, on any thread.
  *
- * <p>Where the bytes end that may be torn: not below the recovery point, nor below the known high watermark; and not in
+ * <p>Where the bytes end that may be torn: not below the recovery point, the known high watermark or the journal's end; and not in
  * a segment that was flushed when the next one had begun, of which a producer snapshot at the next one's start is the
  * proof (see {@link FlushLedger}). Damage there means that the replica is lost.
  */
@@ -36,8 +35,13 @@ final class LogRecovery {
      *
      * @param isClean true if the last process closed all logs and everything was flushed
      * @param logStartOffset -1 if it is not known
+     * @param journaledEnd where the batches end that a journal has for the log; these are newer than any truncation
      */
-    record Known(boolean isClean, long recoveryPoint, long highWatermark, long logStartOffset) {
+    record Known(boolean isClean, long recoveryPoint, long highWatermark, long logStartOffset, long journaledEnd) {
+        /** All below this offset was durable. */
+        private long keptEnd() {
+            return Math.max(journaledEnd, Math.max(recoveryPoint, highWatermark));
+        }
 
         /** The log was truncated to this offset after the checkpoints had been written. */
         private Known below(long offset) {
@@ -45,7 +49,8 @@ final class LogRecovery {
                     isClean,
                     Math.min(recoveryPoint, offset),
                     Math.min(highWatermark, offset),
-                    isClean ? logStartOffset : Math.min(logStartOffset, offset));
+                    isClean ? logStartOffset : Math.min(logStartOffset, offset),
+                    journaledEnd);
         }
     }
 
@@ -135,7 +140,7 @@ final class LogRecovery {
             }
         }
         long end = segments.getLast().nextOffset();
-        long kept = Math.max(known.recoveryPoint(), known.highWatermark());
+        long kept = known.keptEnd();
         if (end < kept) {
             Segment last = segments.getLast();
             throw new CorruptLogException(
@@ -176,36 +181,20 @@ final class LogRecovery {
         }
         String damage = scan(segment, nextBase, isTrusted);
         boolean endsRight = nextBase < 0 || segment.nextOffset() == nextBase;
-        if (endsRight && (damage == null || acceptZerosAhead(segment, nextBase))) {
+        if (endsRight && damage == null) {
             if (nextBase >= 0 && rebuilt.contains(segment) && lastEpoch.isPresent()) {
                 unsummarized.put(segment, lastEpoch.getAsInt());
             }
             return true;
         }
-        boolean wasFlushed = isTrusted
-                || segment.nextOffset() < Math.max(known.recoveryPoint(), known.highWatermark())
-                || (nextBase >= 0 && hasProofOfFlush(nextBase));
+        boolean wasFlushed =
+                isTrusted || segment.nextOffset() < known.keptEnd() || (nextBase >= 0 && hasProofOfFlush(nextBase));
         if (wasFlushed) {
             requireEnd(segment, nextBase, damage);
         }
         segment.cutRemains();
         isChanged = true;
         return false;
-    }
-
-    /**
-     * True if the batches are followed only by {@link ZerosAhead}. The last segment keeps them until the log's
-     * first tick. A closed one has them if the power was cut before its new size was on the disk.
-     */
-    private boolean acceptZerosAhead(Segment segment, long nextBase) throws IOException {
-        if (known.isClean() || !segment.findZerosAhead()) {
-            return false;
-        }
-        if (nextBase >= 0) {
-            segment.cutZeros();
-            segment.force();
-        }
-        return true;
     }
 
     /**

@@ -60,7 +60,7 @@ final class LogStart {
             kept--;
         }
         long base = segments.get(kept).baseOffset();
-        if (kept == 0 || ledger.flushedOffset() < base || !keepProducers(ledger, segments, base)) {
+        if (kept == 0 || !ledger.isSettledBelow(base) || !keepProducers(ledger, segments, base)) {
             return false;
         }
         for (int i = 0; i < kept; i++) {

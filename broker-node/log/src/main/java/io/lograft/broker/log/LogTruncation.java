@@ -42,6 +42,7 @@ final class LogTruncation {
         // The truncation point must not lie within a batch, or a recovery would take the shorter log for one that lost
         // records.
         long end = contents.segments().get(kept).view().endBelow(offset);
+        ledger.leaveJournal();
         compactions.beginTruncation(end);
         start.beginTruncation(end);
         isUnfinished = true;
@@ -61,6 +62,7 @@ final class LogTruncation {
     }
 
     void startOver(long offset, long tombstonesGoneBelow, List<ProducerStates.Entry> known) throws IOException {
+        ledger.leaveJournal();
         compactions.beginTruncation(0, tombstonesGoneBelow);
         files.beginStartOver(offset, known);
         start.beginTruncation(0);

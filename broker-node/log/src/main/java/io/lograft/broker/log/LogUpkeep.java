@@ -47,7 +47,6 @@ final class LogUpkeep {
     boolean tick(long nowMs) throws IOException {
         contents.segments().forEach(segment -> segment.notAppendedAfter(nowMs));
         // Most logs are idle, and all of them come here once a second. The steps that free space come first.
-        contents.active().cutZerosIfQuiet();
         boolean hasExpired =
                 contents.tail().expire(nowMs - contents.config().tail().age().toMillis());
         if (dropBelowStart() || hasExpired) {

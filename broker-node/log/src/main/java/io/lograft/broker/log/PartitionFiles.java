@@ -6,6 +6,7 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.broker.log.state.ProducerSnapshot;
@@ -286,6 +287,16 @@ record PartitionFiles(FileStore store, String directory) {
         for (String suffix : List.of(INDEX_SUFFIX, TIME_INDEX_SUFFIX)) {
             store.rename(path(base, suffix + aside), path(base, suffix));
         }
+    }
+
+    /** The name is durable with the directory's next fsync. */
+    void createMark(JournalMark mark) throws IOException {
+        store.open(directory + "/" + mark.fileName(), FileStore.OpenMode.REPLACE)
+                .close();
+    }
+
+    void deleteMark(JournalMark mark) throws IOException {
+        store.delete(directory + "/" + mark.fileName());
     }
 
     /** The compaction checkpoint; empty if the file is damaged. */

@@ -5,6 +5,7 @@ import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.Deletion;
+import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.state.OffsetAndTime;
 import io.lograft.broker.log.state.ProducerStates;
@@ -14,6 +15,7 @@ import io.lograft.broker.log.state.SegmentInfo;
 import io.lograft.broker.log.state.SequenceCheck;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
@@ -34,6 +36,8 @@ import java.util.function.LongSupplier;
  * means that the log directory has failed.
  */
 public final class PartitionLog {
+    private static final int UNFLUSHED_BYTES_MAX = 16 << 20;
+
     private final TopicPartition name;
     private final TopicId topicId;
     private final LogContents contents;
@@ -46,7 +50,7 @@ public final class PartitionLog {
             throws IOException {
         this.name = name;
         this.topicId = opened.metadata().topicId();
-        this.contents = new LogContents(files, config, opened);
+        this.contents = new LogContents(new PartitionId(topicId, name.partition()), files, config, opened);
         this.ledger = contents.ledger();
         CompactionLedger compactions =
                 new CompactionLedger(files, contents.active().nextOffset());
@@ -235,7 +239,7 @@ public final class PartitionLog {
         return contents.view().logEndOffset();
     }
 
-    /** Any thread. All below it is on the disk. */
+    /** Any thread. All below it is on the disk, in a segment or in the journal. */
     public long flushedOffset() {
         return contents.view().flushedOffset();
     }
@@ -380,9 +384,19 @@ public final class PartitionLog {
         return ledger.isBehind(contents.active().nextOffset());
     }
 
+    /** True if a log that is flushed seldom should not wait any longer: it has closed a segment, or has grown by much. */
+    public boolean hasMuchToFlush() {
+        return ledger.hasSealed() || ledger.unflushedBytes(contents.active()) >= UNFLUSHED_BYTES_MAX;
+    }
+
     /** Begins a round with the files that need an fsync; no other round may be under way. */
     public FlushRound beginFlush() {
-        return ledger.begin(contents.active(), contents.epochs(), contents.truncations());
+        return beginFlush(Optional.empty());
+    }
+
+    /** The same for a log that may use the journal of its directory. */
+    public FlushRound beginFlush(Optional<LogJournal> journal) {
+        return ledger.begin(contents.active(), contents.epochs(), contents.truncations(), journal);
     }
 
     /**
@@ -438,6 +452,7 @@ public final class PartitionLog {
         round.run();
         Check.that(completeFlush(round), name + ": the last flush did not count");
         contents.active().files().force();
+        ledger.leaveJournal();
         ledger.closed(
                 contents.segments(), contents.producers(), contents.epochs().lastEpoch());
         contents.tail().clear();

@@ -7,7 +7,6 @@ import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.SegmentSummary;
-import io.lograft.broker.log.state.ZerosAhead;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +23,6 @@ final class Segment {
     private final long baseOffset;
     private final LogFile log;
     private final SegmentIndexes indexes;
-    private final ZerosAhead zeros = new ZerosAhead();
     private int sizeBytes;
     private long nextOffset;
     private long firstAppendMs = -1;
@@ -148,52 +146,6 @@ final class Segment {
         lastAppendMs = nowMs;
     }
 
-    /** A round of fsyncs begins that covers all batches so far. */
-    void roundBegins() {
-        zeros.roundBegins(sizeBytes);
-    }
-
-    /** Writes zeros behind the batches, if {@link ZerosAhead} has any. */
-    void writeZerosAhead(int segmentBytesMax) throws IOException {
-        ByteBuffer ahead = zeros.take(sizeBytes, segmentBytesMax);
-        try {
-            if (ahead.hasRemaining() && log.overwritesInPlace()) {
-                log.write(sizeBytes, ahead);
-            }
-        } catch (DiskFullException notNeeded) {
-            return; // They only save time, and the batches before them are in the log.
-        }
-    }
-
-    /** True if only such zeros follow the batches that a recovery has noted. They count as written then. */
-    boolean findZerosAhead() throws IOException {
-        long fileBytes = log.sizeBytes();
-        if (fileBytes > Math.min(Integer.MAX_VALUE, (long) sizeBytes + ZerosAhead.BYTES_MAX)) {
-            return false;
-        }
-        ByteBuffer rest = ByteBuffer.allocate((int) fileBytes - sizeBytes);
-        log.read(rest, sizeBytes);
-        boolean areZeros = ZerosAhead.matches(rest.flip());
-        if (areZeros) {
-            zeros.fileEndsAt((int) fileBytes);
-        }
-        return areZeros;
-    }
-
-    /** To be called about once a second. */
-    void cutZerosIfQuiet() throws IOException {
-        if (zeros.tickIsQuiet()) {
-            cutZeros();
-        }
-    }
-
-    /** Makes the file end with its last batch, as that of a closed segment does. */
-    void cutZeros() throws IOException {
-        if (zeros.mayFollow(sizeBytes)) {
-            cutRemains();
-        }
-    }
-
     void cutRemainsOfFailure() throws IOException {
         if (hasRemains) {
             cutRemains();
@@ -283,10 +235,9 @@ final class Segment {
         return true;
     }
 
-    /** Cuts off all that follows the last batch: zeros, or the bytes of an append that failed. */
+    /** Cuts off all that follows the last batch, such as the bytes of an append that failed. */
     void cutRemains() throws IOException {
         log.truncate(sizeBytes);
-        zeros.fileEndsAt(sizeBytes);
     }
 
     void force() throws IOException {

@@ -42,6 +42,19 @@ final class LogArchitectureTest {
             .resideInAnyPackage("io.lograft.broker.log.io", "java..");
 
     @ArchTest
+    static final ArchRule THE_JOURNAL_KNOWS_NO_LOG = classes()
+            .that()
+            .resideInAPackage("io.lograft.broker.log.journal")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.lograft.broker.log.journal",
+                    "io.lograft.broker.log.io",
+                    "io.lograft.broker.invariant",
+                    "io.lograft.model",
+                    "java..");
+
+    @ArchTest
     static final ArchRule ONE_PUBLISHED_VIEW = fields().that()
             .areDeclaredInClassesThat()
             .resideInAPackage("io.lograft.broker.log..")

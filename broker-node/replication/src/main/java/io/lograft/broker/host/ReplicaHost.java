@@ -15,6 +15,7 @@ import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaLog;
 import io.lograft.broker.replica.ReplicaSettings;
+import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.LoopContext;
 import io.lograft.broker.replica.runtime.PartitionLogPort;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
@@ -64,7 +65,8 @@ public final class ReplicaHost {
      *
      * @param recoveryThreads so many logs are opened or closed at a time, at a start and a stop
      */
-    public record Settings(ReplicaSettings replica, int recoveryThreads, RetentionPace retention) {}
+    public record Settings(
+            ReplicaSettings replica, int recoveryThreads, RetentionPace retention, JournalDriver.Use journal) {}
 
     /** Joins a pure replica to its log; the simulator puts its {@link Interceptor} between them. */
     @FunctionalInterface
@@ -101,6 +103,7 @@ public final class ReplicaHost {
     private final FutureReplicas copies;
     private final HostCheckpoints checkpoints;
     private final NewLogs newLogs;
+    private final JournalDriver journal;
     /** Changed by the storage thread. */
     private final Map<PartitionId, PartitionRuntime> running = new ConcurrentHashMap<>();
 
@@ -126,18 +129,23 @@ public final class ReplicaHost {
         newLogs = new NewLogs(storage, setup.threads().helpers("new-log", NewLogs.AT_ONCE));
         copies = new FutureReplicas(directory.store());
         checkpoints = new HostCheckpoints(directory, this::unlessClosed, ports, running);
+        journal = new JournalDriver(setup.settings().journal(), ports);
         for (EventLoop loop : setup.loops().all()) {
-            contexts.put(loop, new LoopContext(loop, setup.settings().retention(), checkpoints::recordSoon));
+            contexts.put(loop, new LoopContext(loop, setup.settings().retention(), checkpoints::recordSoon, journal));
             LoopSweep<PartitionRuntime> ticks = new LoopSweep<>(loop, running.values(), each -> tickLog(each, loop));
             loop.scheduleEvery(LOG_TICK_MS, ticks::begin);
         }
         setup.loops().loopFor(0).scheduleEvery(ROOM_LOOK_MS, () -> unlessClosed(this::lookForRoom));
+        setup.loops()
+                .loopFor(0)
+                .scheduleEvery(setup.settings().journal().config().ageMs(), () -> unlessClosed(journal::age));
     }
 
     /** Opens and recovers every log of the directory; to be done once, before anything else. */
     public CompletableFuture<FoundLogs> recover(LogConfig config) {
         return FileWork.supply(storage, () -> {
                     directory.beginWriting();
+                    journal.begin(directory);
                     copies.giveAwayUnfinished();
                     return FoundLogs.recover(directory, config, clock, round("opened"));
                 })
@@ -147,9 +155,24 @@ public final class ReplicaHost {
                             found.logs().values().forEach(log -> recovered.put(log.name(), log));
                             // A former process may have left deleted logs.
                             purger.begin();
+                            if (directory.hasFormerJournals()) {
+                                recoveryThreads.execute(this::deleteFormerJournals);
+                            }
                             return found;
                         },
                         storage);
+    }
+
+    private void deleteFormerJournals() {
+        try {
+            directory.deleteFormerJournals();
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+                ports.failures().failed("the journal", failed);
+            } else {
+                LOG.warn("{} keeps its former journal until the next start: {}", directory, DiskFault.inWords(failed));
+            }
+        }
     }
 
     private LogRounds.Round round(String verb) {

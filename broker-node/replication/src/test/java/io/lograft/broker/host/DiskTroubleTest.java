@@ -199,7 +199,7 @@ final class DiskTroubleTest {
     }
 
     /** Led by this broker alone in the set; another is eligible and could take over. */
-    private static ReplicaSpec spec(int partition, FlushMode flushMode) {
+    static ReplicaSpec spec(int partition, FlushMode flushMode) {
         PartitionConfiguration configuration = new PartitionConfiguration(
                 SELF,
                 7,

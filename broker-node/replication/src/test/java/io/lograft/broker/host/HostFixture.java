@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
@@ -12,6 +13,7 @@ import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
 import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -42,13 +44,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A broker's two log directories with their replicas, under virtual time. The test plays the metadata. */
 final class HostFixture implements ControllerLink, ClusterProposals {
-    static final ReplicaHost.Settings SETTINGS = new ReplicaHost.Settings(
-            ReplicaSettings.DEFAULT.withReadsFromFollowers(), 2, new RetentionPace(300_000, () -> true));
+    static final ReplicaHost.Settings SETTINGS = settings(() -> true);
     static final BrokerId SELF = new BrokerId(1);
     static final long BROKER_EPOCH = 5;
 
@@ -67,6 +69,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         throw new AssertionError(reason);
     };
     ClusterImage image = ClusterImage.empty();
+    boolean allowsJournal = true;
     PartitionRegistry registry;
     DirectoryHosts hosts;
     HostedReplicas replicas;
@@ -140,7 +143,10 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         hosts = new DirectoryHosts(loop, storages, fatal::add);
         replicas = new HostedReplicas(this, loop, hosts, name -> Interceptor.none());
         ReplicaHost.Setup setup = new ReplicaHost.Setup(
-                threads.loops("partition", 1, world.clock()), threads, SETTINGS, ReplicaHost.Cores.PLAIN);
+                threads.loops("partition", 1, world.clock()),
+                threads,
+                settings(() -> allowsJournal),
+                ReplicaHost.Cores.PLAIN);
         for (LogStorage storage : storages.opened()) {
 
             Ports ports = new Ports(
@@ -161,6 +167,14 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         replicas.recover(LogConfig.DEFAULTS);
         hosts.onEach(storage -> storage.recordLetIn("cluster", BROKER_EPOCH));
         pass(0);
+    }
+
+    private static ReplicaHost.Settings settings(BooleanSupplier allowsJournal) {
+        return new ReplicaHost.Settings(
+                ReplicaSettings.DEFAULT.withReadsFromFollowers(),
+                2,
+                new RetentionPace(300_000, () -> true),
+                new JournalDriver.Use(new JournalConfig(1 << 20), allowsJournal));
     }
 
     void pass(long ms) {

@@ -1,6 +1,9 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.log.io.JournalMistake;
 import io.lograft.broker.sim.world.Invariant;
+import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A deliberate mistake, to prove that the simulation finds such; made in test code at the edge of the real code. Each has
@@ -29,6 +32,16 @@ enum Mutation {
     LOG_START_NOT_RECORDED(Invariant.P4, 150),
     /** A topic made anew under an old name goes on in the old one's files. */
     TOPIC_ID_NOT_CHECKED(Invariant.R3, 100),
+
+    // ---- the journal
+    /** See {@link JournalMistake#BLOCK_NOT_FORCED}. */
+    JOURNAL_BLOCK_NOT_FORCED(Invariant.P3, 40),
+    /** See {@link JournalMistake#REUSED_TOO_EARLY}. */
+    JOURNAL_REUSED_TOO_EARLY(Invariant.P3, 100),
+    /** See {@link JournalMistake#NOT_REPLAYED}. */
+    JOURNAL_NOT_REPLAYED(Invariant.P3, 40),
+    /** See {@link JournalMistake#MARK_KEPT}. */
+    JOURNAL_MARK_KEPT(Invariant.P3, 150),
 
     // ---- compaction
     /** Compaction takes records that are only flushed for committed. */
@@ -100,7 +113,7 @@ enum Mutation {
     /** A repeated request to be let in no longer names the lost replicas. */
     LOSSES_SENT_ONCE(Invariant.P1, 1_000),
     /** A turn goes on after an append that failed. */
-    FAILED_APPEND_IGNORED(Invariant.R3, 100),
+    FAILED_APPEND_IGNORED(Invariant.P2, 100),
 
     // ---- tails that a power cut took
 
@@ -198,6 +211,13 @@ enum Mutation {
     Mutation(Invariant breaks, int seedsMax) {
         this.breaks = breaks;
         this.seedsMax = seedsMax;
+    }
+
+    /** Empty unless it is a mistake in the use of the journal. */
+    Optional<JournalMistake> ofJournal() {
+        return Arrays.stream(JournalMistake.values())
+                .filter(mistake -> name().equals("JOURNAL_" + mistake))
+                .findFirst();
     }
 
     /** Only runs with groups can show it. */

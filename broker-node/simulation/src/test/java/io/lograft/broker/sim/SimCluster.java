@@ -48,6 +48,9 @@ public final class SimCluster {
     /** Remote storage matters most to unclean leaders, so more of its runs have them. */
     private static final int REMOTE_RUNS_PER_TAIL_LOSSES = 3;
 
+    /** Of so many runs without a mistake one has no journal. */
+    private static final int RUNS_PER_NO_JOURNAL = 7;
+
     private static final int REPLICAS = 3;
 
     private final SimWorld world;
@@ -63,6 +66,7 @@ public final class SimCluster {
     private final boolean changesSettings;
     private final boolean losesTails;
     private final boolean reassigns;
+    private final boolean hasJournals;
     /** The least number of replicas that a partition ever gets. */
     private final int replicasMin;
 
@@ -132,6 +136,9 @@ public final class SimCluster {
         for (int id = 1; id <= brokers; id++) {
             machines.add(new SimMachine(this, id, hasSeveralDisks ? world.between(2, 3) : 1));
         }
+        this.hasJournals = mutation == Mutation.NONE
+                ? seed % RUNS_PER_NO_JOURNAL != 4
+                : mutation.ofJournal().isPresent();
         this.quorum = new SimQuorum(this);
         this.changesSettings = mutation == Mutation.NONE
                 ? seed % RUNS_PER_CHANGES == 1 && !workload.hasCoordinators()
@@ -580,6 +587,10 @@ public final class SimCluster {
                         .allMatch(partition -> machines.stream()
                                 .allMatch(machine -> machine.hasFlushMode(partition, FlushMode.COMMIT)));
         return isCommit ? FlushMode.COMMIT : FlushMode.OS;
+    }
+
+    boolean hasJournals() {
+        return hasJournals;
     }
 
     boolean changesSettings() {

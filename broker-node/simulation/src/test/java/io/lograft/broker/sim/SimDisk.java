@@ -52,7 +52,7 @@ final class SimDisk implements Disk {
         }
         return mutation == Mutation.FSYNC_SKIPPED || mutation == Mutation.DIRECTORY_SYNC_SKIPPED
                 ? new CarelessStore(files, mutation)
-                : files;
+                : mutation.ofJournal().map(mistake -> mistake.plantIn(files)).orElse(files);
     }
 
     @Override

@@ -9,10 +9,12 @@ import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.cluster.SessionConfig;
 import io.lograft.broker.controller.SimulatedController;
 import io.lograft.broker.host.LogStorages;
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TailConfig;
 import io.lograft.broker.log.config.TailRoom;
 import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.sim.world.SimThreads;
@@ -45,6 +47,8 @@ public final class SimProcess implements SimThreads.Processor {
             .toList();
     /** Less than is written, so that reads come from memory and from the files. */
     private static final int TAIL_BYTES_MAX = 4_096;
+
+    private static final long JOURNAL_AGE_MS = 2_000;
 
     private final SimCluster cluster;
     private final SimWorld world;
@@ -138,6 +142,10 @@ public final class SimProcess implements SimThreads.Processor {
                         ? ReplicaSettings.DEFAULT.withReadsFromFollowers()
                         : ReplicaSettings.DEFAULT,
                 world.between(1, 2),
+                // A few blocks fill a half, so that the journal is reused all the time, and often has no room.
+                cluster.hasJournals()
+                        ? new JournalConfig(id() * LogJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
+                        : new JournalConfig(0),
                 new ClusterMember.Upkeep(2, world.between(300, 5_000), 1_000, Long.MAX_VALUE));
     }
 

@@ -51,7 +51,9 @@ public final class SimQuorum {
         this.mistakes = new SimMistakenQuorum(cluster.mutation());
         carryOut(new MetadataCommand.FormCluster(
                 cluster.tenant().map(SimTenant::clusterId).orElse(CLUSTER),
-                cluster.workload().hasCoordinators() || cluster.workload().hasRemoteStorage()
+                cluster.hasJournals()
+                                || cluster.workload().hasCoordinators()
+                                || cluster.workload().hasRemoteStorage()
                         ? MetadataVersion.LATEST
                         : 1));
         world.after(CHECK_MS, this::check);

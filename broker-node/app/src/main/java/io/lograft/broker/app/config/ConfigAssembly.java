@@ -7,6 +7,7 @@ import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MigrationPolicy;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.config.TailConfig;
@@ -226,6 +227,7 @@ final class ConfigAssembly {
                 produce(messageBytesMax),
                 values.optional(StorageSettingTable.RECOVERY_THREADS).orElse(cores),
                 values.optional(StorageSettingTable.OPEN_FILES_MAX),
+                new JournalConfig(values.value(StorageSettingTable.JOURNAL_BYTES)),
                 new UpkeepConfig(
                         values.value(RetentionSettingTable.RETENTION_CHECK_INTERVAL),
                         cleaner(),

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.setting.StorageSettingTable;
@@ -24,6 +25,7 @@ public record StorageConfig(
         ProduceRules produce,
         int recoveryThreads,
         Optional<Integer> openFilesMax,
+        JournalConfig journal,
         UpkeepConfig upkeep) {
     /** The key of {@link #directories}, for messages about them. */
     public static final String DIRECTORIES_KEY = StorageSettingTable.LOG_DIRS.key();

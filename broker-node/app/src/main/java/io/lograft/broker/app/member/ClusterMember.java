@@ -21,11 +21,13 @@ import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.host.ReplicaHost;
 import io.lograft.broker.host.life.LifeEffect;
 import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.Ports;
 import io.lograft.broker.replica.runtime.RetentionPace;
@@ -35,6 +37,7 @@ import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.transport.Dialer;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.TopicPartition;
@@ -63,6 +66,7 @@ public final class ClusterMember {
             ReplicaDefaults defaults,
             ReplicaSettings replica,
             int partitionLoops,
+            JournalConfig journal,
             Upkeep upkeep) {}
 
     /** The pace of work in the background. */
@@ -145,7 +149,10 @@ public final class ClusterMember {
         ReplicaHost.Settings ofHosts = new ReplicaHost.Settings(
                 settings.replica(),
                 settings.upkeep().recoveryThreads(),
-                new RetentionPace(settings.upkeep().retentionCheckMs(), clocks::isSound));
+                new RetentionPace(settings.upkeep().retentionCheckMs(), clocks::isSound),
+                new JournalDriver.Use(
+                        settings.journal(),
+                        () -> session.image().metadataVersion() >= MetadataVersion.STORED_PROCEDURES));
         for (LogStorage storage : environment.storages().opened()) {
             DiskRoom room = new DiskRoom();
             Ports ports = new Ports(

@@ -29,6 +29,7 @@ public final class ClusterMemberSettings {
                         -1, storage.log(), storage.produce(), config.remote().tier()),
                 replica(config),
                 partitionLoops,
+                storage.journal(),
                 new ClusterMember.Upkeep(
                         storage.recoveryThreads(),
                         CHECKPOINT_MS,

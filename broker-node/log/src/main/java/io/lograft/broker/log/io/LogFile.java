@@ -35,10 +35,5 @@ public interface LogFile extends Closeable {
     /** Advises that the first bytes will not be read soon, so the system need not keep them in memory. */
     default void evict(long bytes) {}
 
-    /** False if the file system puts each write into new blocks, so that writing a range in advance saves nothing. */
-    default boolean overwritesInPlace() throws IOException {
-        return true;
-    }
-
     long sizeBytes() throws IOException;
 }

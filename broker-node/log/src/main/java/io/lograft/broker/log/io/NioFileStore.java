@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
@@ -37,8 +36,6 @@ public final class NioFileStore implements FileStore {
 
     /** Less than a block of any file system is no room. */
     private static final long BLOCK_BYTES = 4_096;
-
-    private static final Set<String> COPY_ON_WRITE = Set.of("zfs", "btrfs", "bcachefs");
 
     private final Path root;
     private final OpenFiles openFiles;
@@ -257,10 +254,6 @@ public final class NioFileStore implements FileStore {
     @Override
     public long totalBytes() throws IOException {
         return disk().getTotalSpace();
-    }
-
-    boolean overwritesInPlace() throws IOException {
-        return !COPY_ON_WRITE.contains(disk().type());
     }
 
     private java.nio.file.FileStore disk() throws IOException {

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.Lock;
  * <p>Unforced writes are forced before the descriptor is closed: the system reports a failed write-back only on
  * descriptors that were open at the time. If that fails, the next write or force throws.
  *
- * <p>Locks are taken in this order: names of the store, this object's monitor, open files.
+ * <p>Locks are taken in this order: forcing, names of the store, this object's monitor, open files.
  */
 final class NioLogFile implements LogFile {
 
@@ -24,6 +24,7 @@ final class NioLogFile implements LogFile {
 
     private final NioFileStore store;
     private final boolean isWritable;
+    private final Object forcing = new Object();
     private final AtomicReference<FileHandle> handle = new AtomicReference<>();
     /** Guarded by the lock of the store's names. */
     private String path;
@@ -55,11 +56,6 @@ final class NioLogFile implements LogFile {
         } finally {
             names.unlock();
         }
-    }
-
-    @Override
-    public boolean overwritesInPlace() throws IOException {
-        return store.overwritesInPlace();
     }
 
     /** The path, for a caller that holds the lock of the names. */
@@ -224,16 +220,34 @@ final class NioLogFile implements LogFile {
     /** Costs nothing where nothing was written since the last time. */
     @Override
     public void force() throws IOException {
+        // The system reports a failed write-back once. A second thread's fsync must not succeed in its shadow.
+        synchronized (forcing) {
+            forceAlone();
+        }
+    }
+
+    private void forceAlone() throws IOException {
         checkFailure();
         long upTo = writesToForce();
         if (upTo >= 0) {
-            use(channel -> {
-                channel.force(false);
-                return null;
-            });
+            use(this::force);
             // A descriptor that was closed meanwhile may have failed to force its writes.
             checkFailure();
             forced(upTo);
+        }
+    }
+
+    private Void force(FileChannel channel) throws IOException {
+        try {
+            channel.force(false);
+            return null;
+        } catch (ClosedChannelException closed) {
+            throw closed;
+        } catch (IOException failed) {
+            synchronized (this) {
+                failure = failed;
+            }
+            throw failed;
         }
     }
 

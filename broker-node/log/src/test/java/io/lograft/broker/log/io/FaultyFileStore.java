@@ -128,11 +128,18 @@ public final class FaultyFileStore implements FileStore {
             }
         }
 
-        /** Keeps a part of the last change, if that was a write at the end. */
+        /** Keeps a part of the last write: its beginning if it was at the end of the file, else some of its sectors. */
         void tearLast(Random random) {
             Change last = unforced.isEmpty() ? null : unforced.getLast();
             if (last != null && last.written() > 0 && last.overwritten().remaining() == 0) {
                 size = last.sizeBefore() + random.nextInt(last.written() + 1);
+            } else if (last != null && last.written() > 0) {
+                ByteBuffer old = last.overwritten();
+                for (int at = 0; at < old.remaining(); at += SECTOR_BYTES) {
+                    if (random.nextBoolean()) {
+                        old.get(at, bytes, (int) last.position() + at, Math.min(SECTOR_BYTES, old.remaining() - at));
+                    }
+                }
             }
         }
 
@@ -142,6 +149,7 @@ public final class FaultyFileStore implements FileStore {
     }
 
     private static final int NAME_BYTES_MAX = 255;
+    private static final int SECTOR_BYTES = 512;
 
     private static final Contents DIRECTORY = new Contents();
     private LongSupplier clock = System::currentTimeMillis;
@@ -152,9 +160,9 @@ public final class FaultyFileStore implements FileStore {
     private final List<OpenFile> open = new ArrayList<>();
     private final Map<String, Object> locks = new HashMap<>();
     private long operations;
+    private long forces;
     private long faultAt = -1;
     private Fault fault;
-    private boolean isCopyOnWrite;
     private boolean isPowerless;
     private boolean lacksDescriptors;
     private long capacityBytes = Long.MAX_VALUE;
@@ -162,6 +170,11 @@ public final class FaultyFileStore implements FileStore {
     /** How many operations there were. */
     public synchronized long operations() {
         return operations;
+    }
+
+    /** How often a file was forced. */
+    public synchronized long forces() {
+        return forces;
     }
 
     /** Lets the nth operation from now fail, counted from 1; later ones work again, unless the power is gone. */
@@ -514,11 +527,6 @@ public final class FaultyFileStore implements FileStore {
         return "disk in memory";
     }
 
-    /** From now on the disk behaves like ZFS. */
-    public void copyOnWrite() {
-        isCopyOnWrite = true;
-    }
-
     private final class OpenFile implements LogFile {
         private final String path;
         private final Contents contents;
@@ -529,11 +537,6 @@ public final class FaultyFileStore implements FileStore {
             this.path = path;
             this.contents = contents;
             this.isWritable = isWritable;
-        }
-
-        @Override
-        public boolean overwritesInPlace() {
-            return !isCopyOnWrite;
         }
 
         @Override
@@ -600,6 +603,7 @@ public final class FaultyFileStore implements FileStore {
             synchronized (FaultyFileStore.this) {
                 require(false);
                 operate(null);
+                forces++;
                 contents.forced();
             }
         }

@@ -129,20 +129,33 @@ final class OpenFilesTest extends FileStoreContract {
     }
 
     @Test
+    void noFsyncSucceedsAfterOneHasFailed() throws IOException {
+        FailingChannel failing = new FailingChannel(
+                FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+        try (NioLogFile file = new NioLogFile(new NioFileStore(root, openFiles), "a", true)) {
+            file.opened(failing);
+            assertThatThrownBy(file::force).hasMessage("the disk is gone");
+
+            failing.heal();
+
+            assertThatThrownBy(file::force).hasRootCauseMessage("the disk is gone");
+        }
+    }
+
+    @Test
     void whatIsForcedAlreadyIsNotForcedAgain() throws IOException {
         NioFileStore store = new NioFileStore(root, openFiles);
         FailingChannel failing = new FailingChannel(
                 FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         NioLogFile file = new NioLogFile(store, "a", true);
         file.opened(failing);
-        assertThatThrownBy(file::force).hasMessage("the disk is gone");
         failing.heal();
         file.force();
         file.force();
         file.write(0, number(1));
         file.force();
         file.force();
-        assertThat(failing.forces()).isEqualTo(3);
+        assertThat(failing.forces()).isEqualTo(2);
         file.close();
     }
 

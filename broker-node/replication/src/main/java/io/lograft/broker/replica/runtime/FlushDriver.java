@@ -1,20 +1,26 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.model.FlushMode;
 import java.io.IOException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Group commit for one partition: while one round of fsyncs runs, what is appended meanwhile waits for the next round.
- * Rounds of different partitions run in parallel. Owned by: partition loop.
+ * A small round goes to the {@link JournalDriver}, and any other forces its files on a flush thread. With {@code
+ * flush.mode=os} no acknowledgement waits for a round, so there are few. Owned by: partition loop.
  */
 final class FlushDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FlushDriver.class);
     private static final long ROOM_RETRY_MS = 1_000;
+    /** With {@code flush.mode=os}, a log that grows slowly is flushed once in so many ticks. */
+    private static final int LAZY_TICKS = 10;
 
     private final ReplicaContext partition;
     private final PartitionLog log;
@@ -25,11 +31,32 @@ final class FlushDriver {
     private IOException failure;
 
     private boolean isWaitingForRoom;
+    private FlushMode wantedMode = FlushMode.COMMIT;
+    private int ticks;
+    private boolean isLazyRoundDue;
 
     FlushDriver(ReplicaContext partition) {
         this.partition = partition;
         this.log = partition.log();
         this.ports = partition.ports();
+        // The partitions of a topic take turns.
+        this.ticks = partition.id().partition() % LAZY_TICKS;
+    }
+
+    EventLoop loop() {
+        return partition.loop();
+    }
+
+    /** The mode that the replica acts on, which its log records a little later. */
+    void follow(FlushMode mode) {
+        wantedMode = mode;
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        ticks = (ticks + 1) % LAZY_TICKS;
+        isLazyRoundDue |= ticks == 0 && isWanted;
+        startIfNeeded();
     }
 
     /** Something was written that is to be on disk. */
@@ -42,10 +69,29 @@ final class FlushDriver {
         if (!isWanted || failure != null || !rounds.mayBegin() || isWaitingForRoom || !log.needsFlush()) {
             return;
         }
+        boolean isLazy = wantedMode == FlushMode.OS && log.flushMode() == FlushMode.OS;
+        if (isLazy && !isLazyRoundDue && !log.hasMuchToFlush()) {
+            return;
+        }
         isWanted = false;
+        isLazyRoundDue = false;
         rounds.begin();
-        FlushRound round = log.beginFlush();
-        ports.flushThreads().execute(() -> run(round));
+        FlushRound round =
+                log.beginFlush(isLazy ? Optional.empty() : partition.turns().journal());
+        if (round.journalWrite().isPresent()) {
+            partition.turns().toJournal(new JournalDriver.Round(this, round));
+        } else {
+            ports.flushThreads().execute(() -> run(round));
+        }
+    }
+
+    /** The journal has made the round durable, or has declined it. */
+    void leftJournal(FlushRound round) {
+        if (round.isDone()) {
+            completed(round);
+        } else {
+            ports.flushThreads().execute(() -> run(round));
+        }
     }
 
     private void run(FlushRound round) {
@@ -58,11 +104,14 @@ final class FlushDriver {
         } catch (DiskFullException full) {
             partition.loop().execute(() -> outOfRoom(round, full));
         } catch (IOException failed) {
-            partition.loop().execute(() -> {
-                fail(failed);
-                rounds.end();
-            });
+            partition.loop().execute(() -> failed(failed));
         }
+    }
+
+    /** The round under way has failed. */
+    void failed(IOException failed) {
+        fail(failed);
+        rounds.end();
     }
 
     /**

@@ -1,28 +1,33 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Ends the turns of one loop's partitions: at the end of each batch of tasks, partitions that were touched end their
- * turn, then streams that were written to are flushed. Owned by: its loop, but for {@link #loop}.
+ * turn, their rounds go to the journal, and streams that were written to are flushed. Owned by: its loop, but for {@link #loop}.
  */
 public final class LoopContext {
     private final EventLoop loop;
     private final RetentionPace retention;
     private final Consumer<PartitionId> recorder;
+    private final JournalDriver journal;
+    private final List<JournalDriver.Round> journalRounds = new ArrayList<>();
     private final Set<Flushable> touchedStreams = new LinkedHashSet<>();
     private List<PartitionRuntime> touchedPartitions = new ArrayList<>();
     private List<PartitionRuntime> spare = new ArrayList<>();
 
     /** {@code recorder} has the log start of a partition written to the disk soon, and may be called by any thread. */
-    public LoopContext(EventLoop loop, RetentionPace retention, Consumer<PartitionId> recorder) {
+    public LoopContext(EventLoop loop, RetentionPace retention, Consumer<PartitionId> recorder, JournalDriver journal) {
+        this.journal = journal;
         this.loop = loop;
         this.retention = retention;
         this.recorder = recorder;
@@ -52,6 +57,16 @@ public final class LoopContext {
         touchedStreams.add(stream);
     }
 
+    /** The journal of the partitions' directory, if they may use it. */
+    Optional<LogJournal> journal() {
+        return journal.usable();
+    }
+
+    /** The round goes to the journal at the end of the batch. */
+    void toJournal(JournalDriver.Round round) {
+        journalRounds.add(round);
+    }
+
     private void endBatch() {
         while (!touchedPartitions.isEmpty()) {
             List<PartitionRuntime> ending = touchedPartitions;
@@ -61,6 +76,10 @@ public final class LoopContext {
             }
             ending.clear();
             spare = ending;
+        }
+        if (!journalRounds.isEmpty()) {
+            journal.submit(journalRounds);
+            journalRounds.clear();
         }
         if (!touchedStreams.isEmpty()) {
             touchedStreams.forEach(Flushable::flush);

@@ -333,6 +333,7 @@ public final class PartitionRuntime {
         }
         on(ReplicaEvent.TurnEnded.INSTANCE);
         isTouched = false;
+        replica.configuration().ifPresent(known -> flushes.follow(known.flushMode()));
         flushes.startIfNeeded();
         publish();
         timer.update();

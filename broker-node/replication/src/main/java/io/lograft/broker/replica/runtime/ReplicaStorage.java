@@ -52,8 +52,8 @@ public final class ReplicaStorage {
             }
             if (log.tick(context.loop().clock().wallMs())) {
                 flushes.want();
-                flushes.startIfNeeded();
             }
+            flushes.tick();
         } catch (DiskFullException full) {
             // The segment stays as it is, however old, until the next tick finds room for another.
             LOG.debug("{}: no room for a new segment: {}", context.name(), full.getMessage());

@@ -1,0 +1,152 @@
+package io.lograft.broker.dump;
+
+import io.lograft.broker.dump.format.Document;
+import io.lograft.broker.log.io.ReadOnlyFiles;
+import io.lograft.broker.log.io.ReadOnlyFiles.ReadOnlyFile;
+import io.lograft.broker.log.journal.JournalContents;
+import io.lograft.broker.log.journal.JournalEntry;
+import io.lograft.broker.log.journal.JournalId;
+import io.lograft.broker.log.journal.JournalMark;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows or checks the journals of log directories, and the marks that tie partitions to them. For one dump. */
+final class JournalDump {
+    private static final int ATTEMPTS = 10;
+
+    private record MarkFields(String journal, long mark, long segmentBaseOffset) {}
+
+    private record BlockFields(long position, long sequence, long neededFrom, int entries) {}
+
+    private record EntryFields(
+            String topicId,
+            int partition,
+            long mark,
+            long baseOffset,
+            long nextOffset,
+            int segmentPosition,
+            int sizeBytes) {}
+
+    private final DumpOutput out;
+    /** For each journal's path, the offset at which the entries of each mark begin. */
+    private final Map<String, Map<Long, Long>> firstOffsets = new HashMap<>();
+
+    JournalDump(DumpOutput out) {
+        this.out = out;
+    }
+
+    /** Shows the file; false where its name says that it is neither a journal nor a mark. */
+    boolean dump(String path) throws IOException {
+        Optional<JournalId> journal = JournalId.ofFile(FileNames.of(path));
+        Optional<JournalMark> mark = JournalMark.parse(FileNames.of(path));
+        if (journal.isPresent()) {
+            journal(path, journal.get());
+        }
+        mark.ifPresent(found -> mark(path, found));
+        return journal.isPresent() || mark.isPresent();
+    }
+
+    private void mark(String path, JournalMark mark) {
+        out.file(path, "journal-mark", 0);
+        out.content(new Document(
+                "journal-mark", new MarkFields(mark.journal().toString(), mark.number(), mark.segmentBase())));
+        if (!ReadOnlyFiles.exists(journalOf(FileNames.parent(path), mark))) {
+            out.problem(
+                    path,
+                    -1,
+                    -1,
+                    "the partition relies on " + mark.journal().fileName() + ", which is not in its log directory");
+        }
+    }
+
+    private static String journalOf(String partition, JournalMark mark) {
+        return FileNames.parent(partition) + "/" + mark.journal().fileName();
+    }
+
+    private void journal(String path, JournalId id) throws IOException {
+        Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
+        if (opened.isEmpty()) {
+            out.notice(path, -1, -1, "the file vanished before it was read");
+            return;
+        }
+        try (ReadOnlyFile file = opened.get()) {
+            out.file(path, "journal", file.sizeBytes());
+            JournalContents contents = settled(id, file);
+            for (JournalContents.Block block : contents.blocks()) {
+                block(file, block);
+            }
+            contents.damage().ifPresent(damage -> out.problem(path, -1, -1, damage));
+        }
+    }
+
+    /** A broker may write blocks behind the reader's back. Damage counts only if it is found twice in a row. */
+    private static JournalContents settled(JournalId id, ReadOnlyFile file) throws IOException {
+        Optional<String> before = Optional.empty();
+        for (int attempt = 1; ; attempt++) {
+            JournalContents contents = JournalContents.read(id, file::read, file.sizeBytes());
+            if (contents.damage().isEmpty() || contents.damage().equals(before) || attempt == ATTEMPTS) {
+                return contents;
+            }
+            before = contents.damage();
+        }
+    }
+
+    private void block(ReadOnlyFile file, JournalContents.Block block) throws IOException {
+        out.content(new Document(
+                "journal-block",
+                new BlockFields(
+                        block.position(),
+                        block.header().sequence(),
+                        block.header().neededFrom(),
+                        block.entries().size())));
+        for (JournalContents.Stored stored : block.entries()) {
+            JournalEntry entry = stored.entry();
+            out.content(new Document(
+                    "journal-entry",
+                    new EntryFields(
+                            entry.partition().topic().toString(),
+                            entry.partition().partition(),
+                            entry.mark(),
+                            stored.baseOffset(),
+                            entry.nextOffset(),
+                            entry.position(),
+                            entry.sizeBytes())));
+            if (out.options().showsRecords()) {
+                SegmentDump.dumpBatches(out, file, stored.baseOffset(), stored.batchesPosition(), entry.sizeBytes());
+            }
+        }
+    }
+
+    /**
+     * The offset from which a partition's segments may lack records after a power cut, because a journal has them.
+     * {@code Long.MAX_VALUE} if there is none.
+     */
+    long journaledFrom(String partition) throws IOException {
+        long from = Long.MAX_VALUE;
+        for (JournalMark mark : JournalMark.among(ReadOnlyFiles.list(partition).orElse(List.of()))) {
+            String path = journalOf(partition, mark);
+            if (!firstOffsets.containsKey(path)) {
+                firstOffsets.put(path, firstOffsets(path, mark.journal()));
+            }
+            from = Math.min(from, firstOffsets.get(path).getOrDefault(mark.number(), Long.MAX_VALUE));
+        }
+        return from;
+    }
+
+    private static Map<Long, Long> firstOffsets(String path, JournalId id) throws IOException {
+        Map<Long, Long> offsets = new HashMap<>();
+        Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
+        if (opened.isPresent()) {
+            try (ReadOnlyFile file = opened.get()) {
+                settled(id, file)
+                        .entriesByMark()
+                        .forEach((mark, stored) ->
+                                offsets.put(mark, stored.getFirst().baseOffset()));
+            }
+        }
+        return offsets;
+    }
+}

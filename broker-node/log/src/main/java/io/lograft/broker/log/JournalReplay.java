@@ -1,0 +1,102 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.journal.DirectoryJournals;
+import io.lograft.broker.log.journal.JournalContents;
+import io.lograft.broker.log.journal.JournalEntry;
+import io.lograft.broker.log.journal.JournalMark;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Puts the batches that a journal has for a log back into their segment, before {@link LogRecovery} looks at it. It may be
+ * interrupted and repeated at any point until {@link #finish}. Runs once per log, on any thread.
+ */
+final class JournalReplay {
+    private final PartitionFiles files;
+    private final List<JournalMark> marks;
+    private long endOffset;
+
+    private JournalReplay(PartitionFiles files) throws IOException {
+        this.files = files;
+        this.marks = JournalMark.among(files.store().list(files.directory()));
+    }
+
+    /**
+     * Completes and forces the segments that rely on a journal.
+     *
+     * @throws CorruptLogException if such a journal is damaged or missing
+     */
+    static JournalReplay run(PartitionFiles files, DirectoryJournals journals) throws IOException {
+        JournalReplay replay = new JournalReplay(files);
+        for (JournalMark mark : replay.marks) {
+            replay.replay(mark, journals.entriesOf(mark));
+        }
+        return replay;
+    }
+
+    private void replay(JournalMark mark, DirectoryJournals.Entries entries) throws IOException {
+        if (entries.damage().isPresent()) {
+            throw new CorruptLogException(
+                    mark.journal().fileName(),
+                    0,
+                    mark.segmentBase(),
+                    entries.damage().get() + "; " + files.directory() + " relies on this journal");
+        }
+        for (JournalContents.Stored stored : entries.stored()) {
+            endOffset = Math.max(endOffset, stored.entry().nextOffset());
+        }
+        String path = files.path(mark.segmentBase(), PartitionFiles.LOG_SUFFIX);
+        // Without the segment, the recovery finds out by the end offset whether records are missing.
+        if (files.store().exists(path)) {
+            try (LogFile segment = files.store().open(path, FileStore.OpenMode.WRITE)) {
+                restore(segment, mark, entries.stored());
+                segment.force();
+            }
+        }
+    }
+
+    /** Writes only what differs: after a killed process that is nothing, and needs no room on a full disk. */
+    private void restore(LogFile segment, JournalMark mark, List<JournalContents.Stored> entries) throws IOException {
+        if (entries.isEmpty()) {
+            return;
+        }
+        try (LogFile journal = files.store().open(mark.journal().fileName(), FileStore.OpenMode.READ)) {
+            for (JournalContents.Stored stored : entries) {
+                JournalEntry entry = stored.entry();
+                ByteBuffer batches = read(journal, stored.batchesPosition(), entry.sizeBytes());
+                if (!batches.equals(read(segment, entry.position(), entry.sizeBytes()))) {
+                    segment.write(entry.position(), batches);
+                }
+            }
+        }
+    }
+
+    private static ByteBuffer read(LogFile file, long position, int count) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(count);
+        file.read(bytes, position);
+        return bytes.flip();
+    }
+
+    /** What is known of the log now. One with a mark was not closed cleanly, whatever its directory says. */
+    LogRecovery.Known addTo(LogRecovery.Known known) {
+        return new LogRecovery.Known(
+                known.isClean() && marks.isEmpty(),
+                known.recoveryPoint(),
+                known.highWatermark(),
+                known.logStartOffset(),
+                endOffset);
+    }
+
+    /** The log is recovered, and no longer relies on a journal. */
+    void finish() throws IOException {
+        for (JournalMark mark : marks) {
+            files.deleteMark(mark);
+        }
+        if (!marks.isEmpty()) {
+            files.store().syncDirectory(files.directory());
+        }
+    }
+}

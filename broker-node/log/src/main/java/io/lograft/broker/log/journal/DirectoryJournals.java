@@ -1,0 +1,143 @@
+package io.lograft.broker.log.journal;
+
+import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.LogFile;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The journals of one log directory: the one that this process writes, and those that crashed processes have left. A
+ * journal is kept for as long as a {@link JournalMark} names it. Safe for use by several threads.
+ */
+public final class DirectoryJournals {
+    /** On a small disk, the journal takes at most this part. */
+    private static final int DISK_PART = 100;
+
+    /**
+     * What a former journal has for one mark.
+     *
+     * @param damage empty if the entries are complete
+     */
+    public record Entries(List<JournalContents.Stored> stored, Optional<String> damage) {}
+
+    private record Former(Map<Long, List<JournalContents.Stored>> entries, Optional<String> damage) {}
+
+    private final FileStore store;
+    private final List<JournalId> former;
+    private final Map<JournalId, Former> read = new HashMap<>();
+    /** Null unless this process has one. */
+    private LogJournal own;
+
+    public DirectoryJournals(FileStore store) throws IOException {
+        this.store = store;
+        this.former = store.list("").stream()
+                .flatMap(name -> JournalId.ofFile(name).stream())
+                .toList();
+    }
+
+    public boolean hasFormer() {
+        return !former.isEmpty();
+    }
+
+    /** Begins this process's journal, which writes nothing yet. Empty if the size or the disk is too small for one. */
+    public synchronized Optional<LogJournal> begin(int sizeBytesMax) throws IOException {
+        Check.that(own == null, store + " has a journal already");
+        int sizeBytes = (int) Math.min(sizeBytesMax, store.totalBytes() / DISK_PART);
+        own = sizeBytes < LogJournal.SIZE_BYTES_MIN ? null : new LogJournal(store, sizeBytes);
+        return Optional.ofNullable(own);
+    }
+
+    /** The entries to replay for a mark. One of this process has none, because its segment has lost nothing. */
+    public synchronized Entries entriesOf(JournalMark mark) throws IOException {
+        if (isOwn(mark.journal())) {
+            return new Entries(List.of(), Optional.empty());
+        }
+        if (!read.containsKey(mark.journal())) {
+            read.put(mark.journal(), read(mark.journal()));
+        }
+        Former found = read.get(mark.journal());
+        return new Entries(found.entries().getOrDefault(mark.number(), List.of()), found.damage());
+    }
+
+    private boolean isOwn(JournalId id) {
+        return own != null && own.id().equals(id);
+    }
+
+    private Former read(JournalId id) throws IOException {
+        if (!store.exists(id.fileName())) {
+            return new Former(Map.of(), Optional.of("the file is missing"));
+        }
+        try (LogFile file = store.open(id.fileName(), FileStore.OpenMode.READ)) {
+            JournalContents contents = JournalContents.read(id, file::read, file.sizeBytes());
+            return new Former(contents.entriesByMark(), contents.damage());
+        }
+    }
+
+    /** Deletes the journals of former processes that none of these partition directories relies on. */
+    public void deleteFormer(List<String> partitions) throws IOException {
+        synchronized (this) {
+            read.clear();
+        }
+        Set<JournalId> needed = new HashSet<>();
+        // A process may have died before its deletion of a mark, or of a whole partition, was durable.
+        for (String partition : partitions) {
+            try {
+                needed.addAll(namedIn(partition));
+                store.syncDirectory(partition);
+            } catch (IOException failed) {
+                if (DiskFault.of(failed) != DiskFault.FILE || store.exists(partition)) {
+                    throw failed;
+                }
+            }
+        }
+        store.syncDirectory("");
+        for (JournalId id : former) {
+            if (!needed.contains(id)) {
+                store.delete(id.fileName());
+            }
+        }
+    }
+
+    /** Closes and deletes this process's journal, unless one of these partition directories still relies on it. */
+    public synchronized void closeCleanly(List<String> partitions) throws IOException {
+        close();
+        if (own != null && store.exists(own.id().fileName()) && !mayBeNamedIn(partitions, own.id())) {
+            store.delete(own.id().fileName());
+        }
+    }
+
+    private boolean mayBeNamedIn(List<String> partitions, JournalId id) throws IOException {
+        try {
+            for (String partition : partitions) {
+                if (namedIn(partition).contains(id)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) != DiskFault.FILE) {
+                throw failed;
+            }
+            return true;
+        }
+    }
+
+    public synchronized void close() throws IOException {
+        if (own != null) {
+            own.close();
+        }
+    }
+
+    private List<JournalId> namedIn(String partition) throws IOException {
+        return JournalMark.among(store.list(partition)).stream()
+                .map(JournalMark::journal)
+                .toList();
+    }
+}

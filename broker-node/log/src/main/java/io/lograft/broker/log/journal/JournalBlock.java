@@ -1,0 +1,65 @@
+package io.lograft.broker.log.journal;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The header of what one fsync of the journal makes durable. The entries follow it.
+ *
+ * <p>A block fills whole pages. So a torn write cannot reach an earlier block, the system never has to read a page before
+ * it is overwritten, and a reader finds the blocks behind a damaged one.
+ *
+ * @param sequence counts the journal's blocks from 0
+ * @param neededFrom the batches of all blocks below this sequence are durable in their segments
+ * @param entriesBytes the size of the entries, without the padding
+ */
+public record JournalBlock(long sequence, long neededFrom, int entriesBytes) {
+    static final int PAGE_BYTES = 4_096;
+    static final int HEADER_BYTES = 36;
+    static final int SIZE_BYTES_MAX = 1 << 20;
+
+    /** The letters {@code LGJ1}. */
+    private static final int MAGIC = 0x4c474a31;
+
+    private static final int CRC_POSITION = 4;
+    private static final int CHECKED_FROM = 8;
+
+    /** The size of a block with so many bytes of entries. */
+    static int sizeBytes(int entriesBytes) {
+        return Math.ceilDiv(HEADER_BYTES + entriesBytes, PAGE_BYTES) * PAGE_BYTES;
+    }
+
+    /** The header at the start of the buffer, not yet verified. Empty if no block of that journal begins there. */
+    static Optional<JournalBlock> peek(ByteBuffer bytes, JournalId journal) {
+        if (bytes.limit() < HEADER_BYTES || bytes.getInt(0) != MAGIC) {
+            return Optional.empty();
+        }
+        ByteBuffer fields = bytes.slice(CHECKED_FROM, HEADER_BYTES - CHECKED_FROM);
+        boolean isOurs = fields.getLong() == journal.value();
+        JournalBlock block = new JournalBlock(fields.getLong(), fields.getLong(), fields.getInt());
+        boolean fits = block.entriesBytes >= 0 && block.entriesBytes <= SIZE_BYTES_MAX - HEADER_BYTES;
+        return isOurs && fits ? Optional.of(block) : Optional.empty();
+    }
+
+    /** True if the buffer holds this block as it was written. */
+    boolean isWholeIn(ByteBuffer bytes) {
+        return bytes.limit() >= HEADER_BYTES + entriesBytes && bytes.getInt(CRC_POSITION) == checksum(bytes);
+    }
+
+    /** Completes a buffer that has the entries in their place, and returns the pages to write. */
+    ByteBuffer seal(ByteBuffer buffer, JournalId journal) {
+        ByteBuffer pages = buffer.clear().slice(0, sizeBytes(entriesBytes));
+        pages.putInt(MAGIC).putInt(0).putLong(journal.value());
+        pages.putLong(sequence).putLong(neededFrom).putInt(entriesBytes);
+        pages.position(HEADER_BYTES + entriesBytes);
+        pages.put(JournalFile.zeros(pages.remaining()));
+        return pages.putInt(CRC_POSITION, checksum(pages)).flip();
+    }
+
+    private int checksum(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.slice(CHECKED_FROM, HEADER_BYTES - CHECKED_FROM + entriesBytes));
+        return (int) crc.getValue();
+    }
+}

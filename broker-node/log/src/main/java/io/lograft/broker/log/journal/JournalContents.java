@@ -1,0 +1,100 @@
+package io.lograft.broker.log.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What a journal's file holds, for a recovery or a dump. Immutable.
+ *
+ * <p>A block is written only after the one before it is durable, so only the newest can be torn. The newest whole block
+ * says from which one on the blocks are needed. If one of those is missing, the journal is damaged.
+ *
+ * @param blocks the blocks that are needed, the oldest first
+ * @param damage empty for a sound journal
+ */
+public record JournalContents(List<Block> blocks, Optional<String> damage) {
+    /** A whole block, and where it begins in the file. */
+    public record Block(JournalBlock header, long position, List<Stored> entries) {}
+
+    /** An entry, where its batches begin in the journal's file, and the offset of the first. */
+    public record Stored(JournalEntry entry, long batchesPosition, long baseOffset) {}
+
+    /** Fills a buffer from a position of the file, as far as the file goes. */
+    @FunctionalInterface
+    public interface Source {
+        int read(ByteBuffer target, long position) throws IOException;
+    }
+
+    public static JournalContents read(JournalId id, Source file, long sizeBytes) throws IOException {
+        List<Block> found = new ArrayList<>();
+        long position = 0;
+        while (position < sizeBytes) {
+            Optional<Block> block = blockAt(id, file, position);
+            block.ifPresent(found::add);
+            position += JournalBlock.sizeBytes(
+                    block.map(whole -> whole.header().entriesBytes()).orElse(0));
+        }
+        if (found.isEmpty()) {
+            return new JournalContents(List.of(), Optional.of("it has no whole block"));
+        }
+        found.sort(Comparator.comparingLong(block -> block.header().sequence()));
+        long neededFrom = found.getLast().header().neededFrom();
+        found.removeIf(block -> block.header().sequence() < neededFrom);
+        return new JournalContents(List.copyOf(found), firstGap(found, neededFrom));
+    }
+
+    private static Optional<Block> blockAt(JournalId id, Source file, long position) throws IOException {
+        JournalBlock header = JournalBlock.peek(bytes(file, position, JournalBlock.HEADER_BYTES), id)
+                .orElse(null);
+        if (header == null) {
+            return Optional.empty();
+        }
+        ByteBuffer block = bytes(file, position, JournalBlock.HEADER_BYTES + header.entriesBytes());
+        if (!header.isWholeIn(block)) {
+            return Optional.empty();
+        }
+        List<Stored> entries = new ArrayList<>();
+        block.position(JournalBlock.HEADER_BYTES);
+        while (block.remaining() >= JournalEntry.HEADER_BYTES) {
+            JournalEntry entry = JournalEntry.read(block);
+            if (entry.position() < 0 || entry.sizeBytes() < Long.BYTES || entry.sizeBytes() > block.remaining()) {
+                return Optional.empty();
+            }
+            entries.add(new Stored(entry, position + block.position(), block.getLong(block.position())));
+            block.position(block.position() + entry.sizeBytes());
+        }
+        return Optional.of(new Block(header, position, List.copyOf(entries)));
+    }
+
+    private static ByteBuffer bytes(Source file, long position, int count) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(count);
+        file.read(bytes, position);
+        return bytes.flip();
+    }
+
+    /** A sequence can occur twice, as a write that ran out of room may have left a whole block. */
+    private static Optional<String> firstGap(List<Block> blocks, long neededFrom) {
+        long expected = neededFrom;
+        for (Block block : blocks) {
+            if (block.header().sequence() > expected) {
+                return Optional.of("block " + expected + " is missing or does not match its checksum, and block "
+                        + block.header().sequence() + " follows at position " + block.position());
+            }
+            expected = block.header().sequence() + 1;
+        }
+        return Optional.empty();
+    }
+
+    /** The entries by the number of their mark, each list in the order of writing. */
+    public Map<Long, List<Stored>> entriesByMark() {
+        return blocks.stream()
+                .flatMap(block -> block.entries().stream())
+                .collect(Collectors.groupingBy(stored -> stored.entry().mark()));
+    }
+}

@@ -1,0 +1,41 @@
+package io.lograft.broker.log.journal;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Says that a segment relies on a journal. It is an empty file in the partition's directory, so its name is all that
+ * has to be durable.
+ *
+ * <p>An entry of the journal counts only while its mark exists, and no mark is made twice. So a log gets rid of all its
+ * entries by forcing the segment and deleting the mark, and a log that is deleted takes its mark along.
+ *
+ * @param number distinguishes the marks of one journal
+ */
+public record JournalMark(long segmentBase, JournalId journal, long number) {
+    private static final Pattern NAME = Pattern.compile("0(\\d{19})\\.([0-9a-f]{16})\\.(\\d{1,18})\\.journaled");
+
+    /** Empty for any other file. */
+    public static Optional<JournalMark> parse(String fileName) {
+        Matcher parts = NAME.matcher(fileName);
+        return parts.matches()
+                ? Optional.of(new JournalMark(
+                        Long.parseUnsignedLong(parts.group(1)),
+                        new JournalId(HexFormat.fromHexDigitsToLong(parts.group(2))),
+                        Long.parseLong(parts.group(3))))
+                : Optional.empty();
+    }
+
+    /** The marks among the files of a partition. */
+    public static List<JournalMark> among(List<String> fileNames) {
+        return fileNames.stream().flatMap(name -> parse(name).stream()).toList();
+    }
+
+    public String fileName() {
+        return String.format(Locale.ROOT, "%020d.%s.%d.journaled", segmentBase, journal, number);
+    }
+}

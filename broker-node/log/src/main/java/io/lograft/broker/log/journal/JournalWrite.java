@@ -1,0 +1,50 @@
+package io.lograft.broker.log.journal;
+
+import io.lograft.broker.log.io.LogFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Batches that are in a segment's page cache, and wait to be made durable by the journal. For one thread at a time. */
+public final class JournalWrite {
+    private final JournalEntry entry;
+    private final LogFile segment;
+    private boolean isDurable;
+
+    public JournalWrite(JournalEntry entry, LogFile segment) {
+        this.entry = entry;
+        this.segment = segment;
+    }
+
+    public JournalEntry entry() {
+        return entry;
+    }
+
+    LogFile segment() {
+        return segment;
+    }
+
+    /** Adds the entry and its batches to a block. False, and the block is as before, if the segment does not give them. */
+    boolean copyTo(ByteBuffer block) {
+        int batchesAt = block.position() + JournalEntry.HEADER_BYTES;
+        try {
+            if (segment.read(block.slice(batchesAt, entry.sizeBytes()), entry.position()) < entry.sizeBytes()) {
+                return false;
+            }
+        } catch (IOException unreadable) {
+            // The log forces the segment itself then, and learns whether it was closed or has failed.
+            return false;
+        }
+        entry.write(block);
+        block.position(batchesAt + entry.sizeBytes());
+        return true;
+    }
+
+    void madeDurable() {
+        isDurable = true;
+    }
+
+    /** False until the journal has forced the batches. It stays false if the journal has declined them. */
+    public boolean isDurable() {
+        return isDurable;
+    }
+}

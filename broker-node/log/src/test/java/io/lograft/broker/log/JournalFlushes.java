@@ -1,0 +1,47 @@
+package io.lograft.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.log.journal.JournalRelease;
+import io.lograft.broker.log.journal.JournalWrite;
+import io.lograft.broker.log.journal.LogJournal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Flushes logs through a journal as the broker does, on the test's thread. */
+final class JournalFlushes {
+    private JournalFlushes() {}
+
+    /** One round for each log, all in one block. Returns how many of them the journal has made durable. */
+    static int flush(Optional<LogJournal> journal, List<PartitionLog> logs) throws IOException {
+        List<FlushRound> rounds =
+                logs.stream().map(log -> log.beginFlush(journal)).toList();
+        List<JournalWrite> writes =
+                rounds.stream().flatMap(round -> round.journalWrite().stream()).toList();
+        if (!writes.isEmpty()) {
+            journal.orElseThrow().write(writes);
+        }
+        for (int i = 0; i < logs.size(); i++) {
+            if (!rounds.get(i).isDone()) {
+                rounds.get(i).run();
+            }
+            assertThat(logs.get(i).completeFlush(rounds.get(i))).isTrue();
+        }
+        return (int) writes.stream().filter(JournalWrite::isDurable).count();
+    }
+
+    /** Frees the journal's other half, if that is due. */
+    static void release(LogJournal journal) throws IOException {
+        JournalRelease release = journal.beginRelease().orElse(null);
+        if (release != null) {
+            for (boolean hasMore = true; hasMore; ) {
+                hasMore = release.forceNext();
+            }
+            journal.completeRelease(release);
+            if (release.failure().isPresent()) {
+                throw release.failure().get();
+            }
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.lograft.broker.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.FaultyFileStore.Fault;
+import io.lograft.broker.log.io.FaultyFileStore.Loss;
+import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.model.FlushMode;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the journal saves, what it declines, and what its damage means. */
+final class LogJournalTest {
+    private static final int PAGE_BYTES = 4_096;
+    private static final int LOGS = 50;
+
+    private final FaultyFileStore store = new FaultyFileStore();
+    private final List<PartitionLog> logs = new ArrayList<>();
+    private LogDirectory directory;
+    private LogJournal journal;
+    private long forcesBefore;
+
+    @BeforeEach
+    void markAllLogs() throws IOException {
+        directory = LogDirectory.open(store, LogHarness.BOOT);
+        directory.beginWriting();
+        journal = directory.beginJournal(1 << 20).orElseThrow();
+        for (int i = 0; i < LOGS; i++) {
+            logs.add(directory.createPartition(name(i), LogHarness.ID, FlushMode.COMMIT, LogConfig.DEFAULTS));
+        }
+        assertThat(write(logs, "first")).isZero();
+        forcesBefore = store.forces();
+    }
+
+    @Test
+    void allLogsShareOneFsync() throws IOException {
+        assertThat(write(logs, "second")).isEqualTo(LOGS);
+
+        assertThat(store.forces() - forcesBefore).isOne();
+        assertThat(logs).allMatch(log -> log.flushedOffset() == 2);
+    }
+
+    @Test
+    void aLargeRoundBypassesTheJournal() throws IOException {
+        assertThat(write(logs.subList(0, 1), "x".repeat(16_000))).isZero();
+
+        assertThat(store.forces() - forcesBefore).isOne();
+        assertThat(journalText()).doesNotContain("xxx");
+    }
+
+    @Test
+    void aFullDiskMakesTheLogsForceTheirSegments() throws IOException {
+        append(logs, "second");
+        store.failAt(1, Fault.DISK_FULL);
+
+        assertThat(JournalFlushes.flush(Optional.of(journal), logs)).isZero();
+        assertThat(write(logs, "third")).isEqualTo(LOGS);
+
+        assertThat(recover(0).logEndOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void afterAFailedFsyncNoLaterOneCounts() throws IOException {
+        append(logs, "second");
+        store.failAt(2, Fault.IO_ERROR);
+
+        assertThatThrownBy(() -> JournalFlushes.flush(Optional.of(journal), logs.subList(0, 1)))
+                .hasMessageContaining("the journal has failed");
+        assertThatThrownBy(() -> JournalFlushes.flush(Optional.of(journal), logs.subList(1, 2)))
+                .hasMessageContaining("the journal has failed");
+        assertThat(logs).allMatch(log -> log.flushedOffset() == 1);
+    }
+
+    @Test
+    void aChangedBitInAnyButTheLastBlockLosesTheLogsThatRelyOnIt() throws IOException {
+        logs.get(1).closeCleanly();
+        write(logs.subList(0, 1), "second");
+        write(logs.subList(0, 1), "third");
+        int blockBytes = 36 + 44 + Batches.of(1_000, "second").remaining();
+        store.crash(Loss.ALL, 0);
+
+        for (int position = PAGE_BYTES; position < PAGE_BYTES + blockBytes; position++) {
+            FaultyFileStore damaged = store.copy();
+            damaged.flipBit(journalName(), position, position % 8);
+            try (LogDirectory opened = LogDirectory.open(damaged, "boot-2")) {
+                assertThatThrownBy(() -> opened.openPartition(name(0), LogConfig.DEFAULTS, 0))
+                        .isInstanceOf(CorruptLogException.class)
+                        .hasMessageContainingAll(journalName(), "block 1 is missing", "orders-0 relies on");
+                assertThat(opened.openPartition(name(1), LogConfig.DEFAULTS, 0).logEndOffset())
+                        .isOne();
+            }
+        }
+    }
+
+    @Test
+    void aDamagedLastBlockIsNoticedOnceACheckpointCoversIt() throws IOException {
+        write(logs, "second");
+        directory.checkpoint(
+                Map.of(name(0), new LogDirectory.Checkpoint(logs.getFirst().recoveryPoint(), 2, 0)));
+        store.flipBit(journalName(), PAGE_BYTES + 100, 0);
+
+        assertThatThrownBy(() -> recover(0))
+                .isInstanceOf(CorruptLogException.class)
+                .hasMessageContaining("all below 2");
+    }
+
+    @Test
+    void aMissingOrEmptiedJournalLosesTheLogsThatRelyOnIt() throws IOException {
+        write(logs, "second");
+
+        store.cut(journalName(), 0);
+        assertThatThrownBy(() -> recover(0))
+                .isInstanceOf(CorruptLogException.class)
+                .hasMessageContaining("no whole block");
+
+        store.delete(journalName());
+        store.syncDirectory("");
+        assertThatThrownBy(() -> recover(0))
+                .isInstanceOf(CorruptLogException.class)
+                .hasMessageContaining("is missing");
+    }
+
+    @Test
+    void aSegmentThatLacksWhatPrecedesItsEntriesIsLost() throws IOException {
+        write(logs, "second");
+        store.cut("orders-0/00000000000000000000.log", 0);
+
+        assertThatThrownBy(() -> recover(0)).isInstanceOf(CorruptLogException.class);
+    }
+
+    @Test
+    void aJournalIsKeptForALogThatWasNotOpened() throws IOException {
+        write(logs, "second");
+        recover(0);
+        directory.deleteFormerJournals();
+        directory.lossesReported();
+        directory.closeCleanly();
+
+        assertThat(recover(1).logEndOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aCleanShutdownLeavesNeitherJournalNorMarks() throws IOException {
+        write(logs, "second");
+        for (PartitionLog log : logs) {
+            log.closeCleanly();
+        }
+        directory.closeCleanly();
+
+        assertThat(recover(0).logEndOffset()).isEqualTo(2);
+        assertThat(store.list("")).noneMatch(name -> name.contains("journal"));
+        assertThat(store.list("orders-1")).noneMatch(name -> name.contains("journal"));
+    }
+
+    @Test
+    void aQuietJournalErasesItsRecordsAndThenRests() throws IOException {
+        write(logs, "padding");
+        write(logs, "secret");
+        assertThat(journalText()).contains("secret");
+
+        for (int i = 0; i < 3; i++) {
+            journal.age();
+            JournalFlushes.release(journal);
+        }
+        long operations = store.operations();
+        journal.age();
+
+        assertThat(store.operations()).isEqualTo(operations);
+        assertThat(journalText()).doesNotContain("secret");
+        assertThat(recover(0).logEndOffset()).isEqualTo(3);
+    }
+
+    private static TopicPartition name(int partition) {
+        return new TopicPartition("orders", partition);
+    }
+
+    private int write(List<PartitionLog> some, String value) throws IOException {
+        append(some, value);
+        return JournalFlushes.flush(Optional.of(journal), some);
+    }
+
+    private static void append(List<PartitionLog> some, String value) throws IOException {
+        for (PartitionLog log : some) {
+            log.appendAsLeader(Batches.of(1_000, value), 1, 1_000);
+        }
+    }
+
+    private PartitionLog recover(int partition) throws IOException {
+        store.crash(Loss.ALL, 0);
+        directory = LogDirectory.open(store, "boot-2");
+        directory.beginWriting();
+        return directory.openPartition(name(partition), LogConfig.DEFAULTS, 2_000);
+    }
+
+    private String journalName() throws IOException {
+        return store.list("").stream()
+                .filter(name -> name.endsWith(".journal"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private String journalText() throws IOException {
+        return new String(WholeFile.read(store, journalName()), StandardCharsets.ISO_8859_1);
+    }
+}

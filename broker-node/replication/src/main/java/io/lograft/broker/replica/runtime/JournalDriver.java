@@ -1,0 +1,183 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.log.FlushRound;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.config.JournalConfig;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.journal.JournalRelease;
+import io.lograft.broker.log.journal.JournalWrite;
+import io.lograft.broker.log.journal.LogJournal;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Group commit for a log directory: while one block of its journal is forced, the rounds of all partitions collect for the
+ * next. Each loop hands in its rounds together, and gets them back together. Safe for use by several threads.
+ */
+public final class JournalDriver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JournalDriver.class);
+    /** Few, so that the journal's own fsyncs do not queue behind those of a thousand segments. */
+    private static final int RELEASE_THREADS = 4;
+
+    /**
+     * How a broker uses its journals.
+     *
+     * @param isAllowed false while a broker that cannot read a journal may still be started on the directory
+     */
+    public record Use(JournalConfig config, BooleanSupplier isAllowed) {}
+
+    /** A partition's round, which has a {@link FlushRound#journalWrite}. */
+    record Round(FlushDriver owner, FlushRound round) {
+        JournalWrite write() {
+            return round.journalWrite().orElseThrow();
+        }
+    }
+
+    private final Use use;
+    private final Ports ports;
+    private volatile Optional<LogJournal> journal = Optional.empty();
+
+    // Guarded by this object's monitor.
+    private final Deque<Round> waiting = new ArrayDeque<>();
+    private boolean isWriting;
+
+    public JournalDriver(Use use, Ports ports) {
+        this.use = use;
+        this.ports = ports;
+    }
+
+    /** To be called once, before the directory's replicas start. */
+    public void begin(LogDirectory directory) throws IOException {
+        journal = directory.beginJournal(use.config().sizeBytes());
+    }
+
+    /** Empty while the logs have to force their own segments. */
+    Optional<LogJournal> usable() {
+        return use.isAllowed().getAsBoolean() ? journal : Optional.empty();
+    }
+
+    // ---- rounds
+
+    void submit(List<Round> rounds) {
+        synchronized (this) {
+            waiting.addAll(rounds);
+            if (isWriting) {
+                return;
+            }
+            isWriting = true;
+        }
+        ports.flushThreads().execute(this::writeBlock);
+    }
+
+    private void writeBlock() {
+        List<Round> rounds = takeForBlock();
+        try {
+            long startNs = System.nanoTime();
+            journal.orElseThrow().write(rounds.stream().map(Round::write).toList());
+            count(rounds, System.nanoTime() - startNs);
+            handBack(rounds, round -> round.owner().leftJournal(round.round()));
+            rounds.forEach(round -> round.round().evict());
+            releaseIfDue();
+        } catch (IOException failed) {
+            handBack(rounds, round -> round.owner().failed(failed));
+        }
+        if (continues()) {
+            ports.flushThreads().execute(this::writeBlock);
+        }
+    }
+
+    private synchronized List<Round> takeForBlock() {
+        List<Round> rounds = new ArrayList<>(waiting.size());
+        int roomBytes = journal.orElseThrow().entriesBytesMax();
+        while (!waiting.isEmpty() && waiting.element().write().entry().storedBytes() <= roomBytes) {
+            rounds.add(waiting.remove());
+            roomBytes -= rounds.getLast().write().entry().storedBytes();
+        }
+        return rounds;
+    }
+
+    private synchronized boolean continues() {
+        isWriting = !waiting.isEmpty();
+        return isWriting;
+    }
+
+    private void count(List<Round> rounds, long tookNs) {
+        int durable = 0;
+        int bytes = 0;
+        for (Round round : rounds) {
+            if (round.write().isDurable()) {
+                durable++;
+                bytes += round.write().entry().sizeBytes();
+            }
+        }
+        if (durable > 0) {
+            ports.metrics().flushTook(tookNs);
+        }
+        ports.metrics().journaled(durable, bytes, rounds.size() - durable);
+    }
+
+    private static void handBack(List<Round> rounds, Consumer<Round> onItsLoop) {
+        Map<EventLoop, List<Round>> byLoop = new LinkedHashMap<>();
+        for (Round round : rounds) {
+            byLoop.computeIfAbsent(round.owner().loop(), loop -> new ArrayList<>())
+                    .add(round);
+        }
+        byLoop.forEach((loop, own) -> loop.execute(() -> own.forEach(onItsLoop)));
+    }
+
+    // ---- upkeep
+
+    /** See {@link LogJournal#age}. */
+    public void age() {
+        journal.ifPresent(aging -> ports.flushThreads().execute(() -> {
+            try {
+                aging.age();
+                releaseIfDue();
+            } catch (IOException failed) {
+                ports.failures().failed("the journal", failed);
+            }
+        }));
+    }
+
+    private void releaseIfDue() {
+        journal.orElseThrow().beginRelease().ifPresent(release -> {
+            AtomicInteger running = new AtomicInteger(RELEASE_THREADS);
+            for (int i = 0; i < RELEASE_THREADS; i++) {
+                ports.flushThreads().execute(() -> forceNext(release, running));
+            }
+        });
+    }
+
+    private void forceNext(JournalRelease release, AtomicInteger running) {
+        long startNs = System.nanoTime();
+        if (release.forceNext()) {
+            ports.metrics().flushTook(System.nanoTime() - startNs);
+            ports.flushThreads().execute(() -> forceNext(release, running));
+        } else if (running.decrementAndGet() == 0) {
+            journal.orElseThrow().completeRelease(release);
+            release.failure().ifPresent(this::releaseFailed);
+        }
+    }
+
+    private void releaseFailed(IOException failed) {
+        if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+            ports.failures().failed("a segment with records in the journal", failed);
+        } else {
+            // The release is tried again after each block, and the metrics show the rounds that find no room meanwhile.
+            LOG.debug("the journal waits for a segment that cannot be forced: {}", DiskFault.inWords(failed));
+        }
+    }
+}
