@@ -21,6 +21,7 @@
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka and NATS (bench/compare.sh says what can be set)
 #   make bench-kafka      the part of it in which Kafka's own load tools run against both
+#   make bench-keyed      keyed records over 1, 100 and 1,000 partitions, also on a slow disk, beside Kafka (bench/keyed.sh)
 #   make bench-counts     context switches, system calls and fsyncs for one small batch (bench/counts.sh)
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
@@ -123,6 +124,10 @@ bench:
 
 bench-kafka:
 	RUNS=$(or $(RUNS),6) SYSTEMS='Kafka Lograft' CASES='^(200 B|1 KiB)(, batches.*)?$$' bench/compare.sh
+
+.PHONY: bench-keyed
+bench-keyed:
+	bench/keyed.sh
 
 .PHONY: bench-counts bench-mirror
 bench-counts:

@@ -23,6 +23,13 @@ record PacedWrites(int warmUpCount, int count, int rate, int size) {
         void write(int number, byte[] value, Consumer<Throwable> done) throws Exception;
     }
 
+    /** How long the measured records took, together and each. */
+    record Outcome(double seconds, long[] sortedNs) {
+        double percentileMs(double share) {
+            return sortedNs[(int) Math.ceil(share * sortedNs.length) - 1] / 1e6;
+        }
+    }
+
     /** Reads the four components from the arguments, beginning at {@code first}. */
     static PacedWrites parse(String[] arguments, int first) {
         int[] numbers = Arrays.stream(arguments, first, first + 4).mapToInt(Integer::parseInt).toArray();
@@ -31,12 +38,21 @@ record PacedWrites(int warmUpCount, int count, int rate, int size) {
 
     /** Prints the records, the records a second, and p50, p99 and p99.9 in ms. Throws if a record fails. */
     void run(Writer writer, int inFlightMax) throws Exception {
+        warmUp(writer, inFlightMax);
+        Outcome outcome = measure(writer, inFlightMax);
+        System.out.printf(Locale.ROOT, "%d %.1f %.3f %.3f %.3f%n", count, count / outcome.seconds(),
+                outcome.percentileMs(0.5), outcome.percentileMs(0.99), outcome.percentileMs(0.999));
+    }
+
+    void warmUp(Writer writer, int inFlightMax) throws Exception {
         write(writer, new long[warmUpCount], inFlightMax);
+    }
+
+    Outcome measure(Writer writer, int inFlightMax) throws Exception {
         long[] latenciesNs = new long[count];
         double seconds = write(writer, latenciesNs, inFlightMax) / 1e9;
         Arrays.sort(latenciesNs);
-        System.out.printf(Locale.ROOT, "%d %.1f %.3f %.3f %.3f%n", count, count / seconds,
-                percentileMs(latenciesNs, 0.5), percentileMs(latenciesNs, 0.99), percentileMs(latenciesNs, 0.999));
+        return new Outcome(seconds, latenciesNs);
     }
 
     /** Writes a record for each element of the array. Returns the nanoseconds until the last acknowledgement. */
@@ -74,9 +90,5 @@ record PacedWrites(int warmUpCount, int count, int rate, int size) {
                 Thread.onSpinWait();
             }
         }
-    }
-
-    private static double percentileMs(long[] sortedNs, double share) {
-        return sortedNs[(int) Math.ceil(share * sortedNs.length) - 1] / 1e6;
     }
 }
