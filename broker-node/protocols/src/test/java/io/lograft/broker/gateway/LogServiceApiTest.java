@@ -47,10 +47,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LogServiceApiTest {
-    static final QueueGateway NO_QUEUES = new QueueGateway(user -> {
-        throw new AssertionError("no queue is used here");
-    });
-
     private static final NewRecord RECORD =
             NewRecord.newBuilder().setValue(ByteString.copyFromUtf8("v")).build();
 
@@ -58,7 +54,7 @@ class LogServiceApiTest {
     private final List<Throwable> fatal = new ArrayList<>();
     private final Budgets budgets = Budgets.ofHeap(128 << 20);
     private final LogServiceApi api =
-            new LogServiceApi(gateway, NO_QUEUES, budgets, new ReadBudget(budgets), fatal::add);
+            new LogServiceApi(gateway, NoQueues.GATEWAY, budgets, new ReadBudget(budgets), fatal::add);
 
     @AfterEach
     void close() {

@@ -39,8 +39,8 @@ public final class LogServiceFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
             ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
-            try (LogServiceApi service = new LogServiceApi(
-                    new EverythingGoes(), LogServiceApiTest.NO_QUEUES, BUDGETS, READING, broken::add)) {
+            try (LogServiceApi service =
+                    new LogServiceApi(new EverythingGoes(), NoQueues.GATEWAY, BUDGETS, READING, broken::add)) {
                 new FuzzedService(service.bindService(), () -> {}).call(input);
             }
             if (!broken.isEmpty()) {
