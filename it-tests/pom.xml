@@ -24,6 +24,7 @@
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers-junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-testcontainers</artifactId><scope>test</scope></dependency>
     <!-- Has Maven copy S3Proxy to target/s3proxy before the tests run, and puts nothing on their class path. -->
     <dependency>
@@ -90,4 +91,16 @@
     </plugins>
   </build>
 
+  <profiles>
+    <!-- bin/test builds two modules at a time. Beside the simulations a broker might start too slowly, so this module waits for them. -->
+    <profile>
+      <id>checks</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.lograft</groupId><artifactId>lograft-broker-simulation</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

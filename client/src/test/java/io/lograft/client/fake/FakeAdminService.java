@@ -2,7 +2,6 @@ package io.lograft.client.fake;
 
 import io.grpc.stub.StreamObserver;
 import io.lograft.model.ErrorCode;
-import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AddPartitionsResponse;
 import io.lograft.proto.v1.AddVoterRequest;
@@ -30,6 +29,7 @@ import io.lograft.proto.v1.ElectionResult;
 import io.lograft.proto.v1.ElectionType;
 import io.lograft.proto.v1.ForgetBrokerRequest;
 import io.lograft.proto.v1.ForgetBrokerResponse;
+import io.lograft.proto.v1.RecordDeletion;
 import io.lograft.proto.v1.RecordDeletionResult;
 import io.lograft.proto.v1.RemoveVoterRequest;
 import io.lograft.proto.v1.TopicResult;
@@ -43,6 +43,9 @@ import java.util.Map;
 
 /** What changes a {@link FakeCluster}: topics, leaders, brokers and voters. */
 final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
+    /** A real broker names these settings for every topic that it has created. */
+    private static final Map<String, String> DURABILITY = Map.of("flush.mode", "commit", "min.insync.replicas", "2");
+
     private final FakeCluster cluster;
 
     FakeAdminService(FakeCluster cluster) {
@@ -59,7 +62,9 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
                     result.setFailure(FakeBroker.failure(ErrorCode.TOPIC_ALREADY_EXISTS, "it exists"));
                 } else {
                     cluster.createTopic(topic.getName(), Math.max(1, topic.getPartitionCount()));
-                    cluster.topics.get(topic.getName()).configs = topic.getConfigsMap();
+                    Map<String, String> configs = new HashMap<>(DURABILITY);
+                    configs.putAll(topic.getConfigsMap());
+                    cluster.topics.get(topic.getName()).configs = configs;
                     result.setTopicId(WireBytes.topicId(cluster.topics.get(topic.getName()).id))
                             .setPartitionCount(Math.max(1, topic.getPartitionCount()))
                             .setReplicationFactor(1);
@@ -226,26 +231,49 @@ final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void addPartitions(AddPartitionsRequest request, StreamObserver<AddPartitionsResponse> out) {
-        cluster.addPartitions(request.getTopic(), request.getPartitionCount());
-        out.onNext(AddPartitionsResponse.newBuilder()
-                .setResult(result(request.getTopic()))
-                .build());
+        TopicResult result;
+        synchronized (cluster) {
+            result = result(request.getTopic());
+            if (!result.hasFailure() && request.getPartitionCount() < result.getPartitionCount()) {
+                result = TopicResult.newBuilder()
+                        .setName(request.getTopic())
+                        .setFailure(FakeBroker.failure(ErrorCode.INVALID_PARTITION_COUNT, "it has more already"))
+                        .build();
+            } else if (!result.hasFailure()) {
+                cluster.addPartitions(request.getTopic(), request.getPartitionCount());
+                result = result(request.getTopic());
+            }
+        }
+        out.onNext(AddPartitionsResponse.newBuilder().setResult(result).build());
         out.onCompleted();
     }
 
     @Override
     public void deleteRecords(DeleteRecordsRequest request, StreamObserver<DeleteRecordsResponse> out) {
         DeleteRecordsResponse.Builder answer = DeleteRecordsResponse.newBuilder();
-        request.getDeletionsList().forEach(deletion -> {
-            cluster.deleteRecordsBelow(
-                    new TopicPartition(deletion.getTopic(), deletion.getPartition()), deletion.getBeforeOffset());
-            answer.addResults(RecordDeletionResult.newBuilder()
-                    .setTopic(deletion.getTopic())
-                    .setPartition(deletion.getPartition())
-                    .setLogStartOffset(deletion.getBeforeOffset()));
-        });
+        synchronized (cluster) {
+            request.getDeletionsList().forEach(deletion -> answer.addResults(delete(deletion)));
+        }
         out.onNext(answer.build());
         out.onCompleted();
+    }
+
+    private RecordDeletionResult.Builder delete(RecordDeletion deletion) {
+        RecordDeletionResult.Builder result =
+                RecordDeletionResult.newBuilder().setTopic(deletion.getTopic()).setPartition(deletion.getPartition());
+        TopicResult topic = result(deletion.getTopic());
+        if (topic.hasFailure()) {
+            return result.setFailure(topic.getFailure());
+        }
+        FakePartition partition =
+                cluster.topics.get(deletion.getTopic()).partitions.get(deletion.getPartition());
+        long offset = deletion.getBeforeOffset() == -1 ? partition.logEnd : deletion.getBeforeOffset();
+        if (offset < 0 || offset > partition.logEnd) {
+            return result.setFailure(
+                    FakeBroker.failure(ErrorCode.OFFSET_OUT_OF_RANGE, "the log ends at " + partition.logEnd));
+        }
+        partition.logStart = Math.max(partition.logStart, offset);
+        return result.setLogStartOffset(partition.logStart);
     }
 
     @Override

@@ -237,14 +237,13 @@ final class FakeBroker {
                         .build();
             }
             if (query.hasAtOrAfterMs()) {
-                long offset = partition.records().stream()
+                answer.setOffset(-1).setTimestampMs(-1);
+                partition.records().stream()
+                        .filter(record -> record.offset() >= partition.logStart)
                         .filter(record -> record.timestampMs() >= query.getAtOrAfterMs())
-                        .mapToLong(record -> record.offset())
                         .findFirst()
-                        .orElse(-1);
-                return answer.setOffset(offset)
-                        .setTimestampMs(query.getAtOrAfterMs())
-                        .build();
+                        .ifPresent(record -> answer.setOffset(record.offset()).setTimestampMs(record.timestampMs()));
+                return answer.build();
             }
             if (query.hasLastOfProducer()) {
                 return answer.setSequence(partition.lastSequence(query.getLastOfProducer()))
