@@ -467,7 +467,7 @@ public final class ClusterProcesses implements AfterEachCallback {
         }
     }
 
-    void showOutputIfFailed(ExtensionContext context) {
+    public void showOutputIfFailed(ExtensionContext context) {
         if (context.getExecutionException().isPresent()) {
             processes.keySet().forEach(id -> System.err.println("---- broker " + id + " said at last\n" + tail(id)));
         }

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics of every codec, written with every codec: what is on disk has the topic's, what is read is what was written. */
 @Tag("storage")
@@ -36,35 +38,44 @@ class CodecTopicsTest {
     @RegisterExtension
     final SharedCluster shared = new SharedCluster(1);
 
+    @ParameterizedTest
+    @ValueSource(strings = {"uncompressed", "gzip", "snappy", "lz4", "zstd"})
+    void aTopicsCodecIsOnDiskWhateverProducersSend(String type) throws IOException {
+        String label = type.equals("uncompressed") ? "none" : type;
+
+        assertThat(codecsOnDisk(writeAndRead(type)))
+                .containsExactly(Compression.forLabel(label).orElseThrow().bits());
+    }
+
     @Test
-    void aTopicsCodecIsOnDiskWhateverProducersSend() throws Exception {
+    void aTopicWithoutACodecKeepsThoseOfItsProducers() throws IOException {
+        assertThat(codecsOnDisk(writeAndRead("producer"))).containsExactly(0, 1, 2, 3, 4);
+    }
+
+    @Test
+    void anUnknownCodecIsRefused() {
+        NewTopic topic = NewTopic.of("as-brotli").withConfig("compression.type", "brotli");
         try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
-            for (String type : List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")) {
-                String topic = "as-" + type;
-                cluster.admin()
-                        .createTopic(NewTopic.of(topic)
-                                .withPartitions(1)
-                                .withConfig("compression.type", type)
-                                .withConfig("compression.gzip.level", "1"));
-                List<String> written = writeWithEveryCodec(cluster, topic);
-                assertThat(read(cluster, topic, written.size())).as(type).isEqualTo(written);
-                Set<Integer> onDisk = codecsOnDisk(topic);
-                if (type.equals("producer")) {
-                    assertThat(onDisk).containsExactly(0, 1, 2, 3, 4);
-                } else {
-                    String label = type.equals("uncompressed") ? "none" : type;
-                    assertThat(onDisk)
-                            .as(type)
-                            .containsExactly(
-                                    Compression.forLabel(label).orElseThrow().bits());
-                }
-            }
-            assertThatThrownBy(() -> cluster.admin()
-                            .createTopic(NewTopic.of("as-brotli").withConfig("compression.type", "brotli")))
+            assertThatThrownBy(() -> cluster.admin().createTopic(topic))
                     .isInstanceOfSatisfying(
                             LograftException.class,
                             refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_CONFIG));
         }
+    }
+
+    /** Fills a new topic of this compression type, checks that it reads back, and returns its name. */
+    private String writeAndRead(String type) {
+        String topic = "as-" + type;
+        try (Lograft cluster = Lograft.connect(shared.bootstrap())) {
+            cluster.admin()
+                    .createTopic(NewTopic.of(topic)
+                            .withPartitions(1)
+                            .withConfig("compression.type", type)
+                            .withConfig("compression.gzip.level", "1"));
+            List<String> written = writeWithEveryCodec(cluster, topic);
+            assertThat(read(cluster, topic, written.size())).isEqualTo(written);
+        }
+        return topic;
     }
 
     /** Compressed and plain batches of one stream and partition: the order is that of the sends. */

@@ -30,25 +30,40 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's own Java clients, beside ours. */
 @Tag("kafka")
 @Tag("quick")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaClientsTest {
     private static final int RECORDS = 3_000;
     private static final int KEYS = 60;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofSeconds(90);
 
-    @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
+    private final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    final AfterEachCallback brokersOutput = brokers::showOutputIfFailed;
+
+    /** A producer would otherwise recreate the topic that a case has just deleted. */
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        brokers.start(directory, "auto.create.topics.enable=false");
+    }
+
+    @AfterAll
+    void stop() {
+        brokers.end();
+    }
 
     private Properties properties(String... more) {
         Properties properties = new Properties();
@@ -62,7 +77,6 @@ class KafkaClientsTest {
     /** A broker is killed while they write; afterwards a member of each kind shares the partitions of a group. */
     @Test
     void recordsAreWrittenOnceAndReadInOrderByBothKindsOfClients() throws Exception {
-        brokers.start(directory);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             ReplicatedTopics.create(
                     cluster.admin(), NewTopic.of("orders").withPartitions(6).withReplication(3));
@@ -117,7 +131,6 @@ class KafkaClientsTest {
     /** Both keep their connections: the consumer reads more than a broker's heap, the producer outlives its topic. */
     @Test
     void clientsThatRunForLongGoOn() throws Exception {
-        brokers.start(directory, "auto.create.topics.enable=false");
         String value = "x".repeat(500_000);
         var partitions = List.of(new org.apache.kafka.common.TopicPartition("large", 0));
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,9 @@ class ReleasedVersionTest {
             "transactional.id.expiration.ms=-1");
 
     private static final Pattern OPTION = Pattern.compile("(?<=[\\s\\[,])--?[a-zA-Z][\\w-]*");
+
+    /** By command. Most commands are in every release, and each call for help builds the whole command line. */
+    private static final Map<String, Set<String>> TODAYS_OPTIONS = new HashMap<>();
 
     @RegisterExtension
     final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
@@ -163,7 +167,9 @@ class ReleasedVersionTest {
             String command = line.substring(0, line.indexOf(':')).strip();
             List<String> options =
                     OPTION.matcher(line).results().map(MatchResult::group).toList();
-            assertThat(optionsOf(command)).as(command).containsAll(options);
+            assertThat(TODAYS_OPTIONS.computeIfAbsent(command, ReleasedVersionTest::optionsOf))
+                    .as(command)
+                    .containsAll(options);
         }
     }
 
