@@ -9,6 +9,7 @@
 #   make it-large         ten kills, a kill of all brokers and other faults within five million records, flat out (RECORDS=5000000)
 #   make dist             target/lograft-VERSION.tar.gz, which runs with a JDK 25 alone; make deb: a package for Debian, too
 #   make release          target/release: archive, Debian package, Helm chart, client packages, bill of materials, checksums
+#   make release-image    target/lograft-image-VERSION.tar: the image, built from the sources, for "docker load"
 #   make packages         the wheel for Python and the archive for Node.js, in target/packages
 #   make install          the SDK and the Testcontainers module into the local Maven repository, with sources and Javadoc
 #   make docker-image     lograft/broker:VERSION and :latest from jars built here, without a registry (BASE=an image with Java 25)
@@ -64,6 +65,12 @@ deb:
 .PHONY: release
 release:
 	packaging/release
+
+.PHONY: release-image
+release-image:
+	docker build -f docker/Dockerfile -t lograft/broker:$(VERSION) .
+	mkdir -p target
+	docker save -o target/lograft-image-$(VERSION).tar lograft/broker:$(VERSION)
 
 install:
 	$(PRODUCT) -Pdocumented install -pl client/shaded,client/testcontainers -am

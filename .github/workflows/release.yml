@@ -1,0 +1,39 @@
+# For a tag: the whole suite, and then the files of a release and the image. They are kept with the run, and published nowhere.
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  tests:
+    uses: ./.github/workflows/nightly.yml
+
+  files:
+    needs: tests
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: sudo .ci/install
+      # Helm and Docker are part of the runner's image.
+      - run: make release release-image
+      - uses: actions/upload-artifact@v4
+        with:
+          name: release
+          if-no-files-found: error
+          path: |
+            target/release/
+            target/lograft-image-*.tar
