@@ -1,5 +1,5 @@
 # What the long tests need beside JDK and Maven; sourced by bin/test in the project's root.
-# shellcheck shell=bash disable=SC2154  # bin/test sets with_soak
+# shellcheck shell=bash disable=SC2154  # bin/test sets with_soak, and defines wants
 
 # Debian's names of what the tests use and this machine lacks.
 missing_packages() {
@@ -12,6 +12,7 @@ missing_packages() {
   type -P kcat > /dev/null || echo kcat
   type -P openssl > /dev/null || echo openssl
   type -P curl > /dev/null || echo curl
+  ! wants packaging || type -P systemd-analyze > /dev/null || echo systemd
   type -P shellcheck > /dev/null || echo shellcheck
   examples/python-with grpc google.protobuf > /dev/null && type -P grpc_python_plugin > /dev/null \
     || echo python3-grpcio python3-protobuf protobuf-compiler protobuf-compiler-grpc
@@ -103,11 +104,11 @@ tags_to_leave_out() {
       tags+=,$program
     fi
   done
-  if ! has_kubernetes; then
+  if wants packaging && ! has_kubernetes; then
     echo "Left out: the tests of the Helm chart. They need helm, etcd, kube-apiserver and kube-controller-manager, or micromamba." >&2
     tags+=,kubernetes
   fi
-  if ! type -P weed > /dev/null; then
+  if wants storage && ! type -P weed > /dev/null; then
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
     tags+=,seaweedfs
   fi

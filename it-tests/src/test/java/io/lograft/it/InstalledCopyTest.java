@@ -2,7 +2,6 @@ package io.lograft.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lograft.cli.local.ReadyProbe;
 import io.lograft.client.Lograft;
@@ -214,7 +213,9 @@ class InstalledCopyTest {
 
     @Test
     void systemdFindsNoFaultInTheUnit() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "systemd is installed");
+        if (!Files.isExecutable(Path.of("/usr/bin/systemd-analyze"))) {
+            new MissingProgram("the check of the systemd unit", "systemd-analyze is missing").skipTest();
+        }
         Path copy = directory.resolve("lograft.service");
         Files.writeString(copy, Files.readString(unit).replace("ExecStart=", "ExecStart=" + packageRoot));
         Shell.Result result = Shell.inRoot().run(LONG, "systemd-analyze", "verify", copy.toString());

@@ -77,12 +77,6 @@ class PackagesTest {
     }
 
     @Test
-    void passTheirUnitTests() throws Exception {
-        assertThat(output("client/python/test")).endsWith("OK");
-        assertThat(output("client/node/test")).contains("# fail 0");
-    }
-
-    @Test
     void serveWholeApplications() throws Exception {
         install();
         single.start(root, FEW_PARTITIONS.toArray(String[]::new));

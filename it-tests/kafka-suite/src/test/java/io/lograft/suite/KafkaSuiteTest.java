@@ -15,10 +15,10 @@ import org.junit.jupiter.api.TestFactory;
  * that the list of known failures does not name has to pass. One that it names is left out, as most of them fail
  * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail.
  */
-@Tag("kafka")
+@Tag("kafka-suite")
 class KafkaSuiteTest {
-    /** Of consumers and of command-line tools, for every build. */
-    private static final String QUICK = "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest,"
+    /** Of consumers and of command-line tools, for a first look. */
+    private static final String SAMPLE = "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest,"
             + "org.apache.kafka.clients.consumer.PlaintextConsumerCallbackTest,"
             + "org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest,"
             + "org.apache.kafka.tools.TopicCommandTest#testCreateWithConfigs,"
@@ -43,16 +43,20 @@ class KafkaSuiteTest {
 
     @TestFactory
     Stream<DynamicTest> kafkaTests() throws Exception {
-        String asked = System.getProperty("kafka.suite", QUICK);
+        String asked = System.getProperty("kafka.suite", SAMPLE);
         Stream<KafkaTests.Found> found = asked.equals("all")
                 ? tests.all().stream()
                 : Arrays.stream(asked.split(",")).flatMap(tests::named);
-        return found.map(test -> DynamicTest.dynamicTest(test.name(), () -> check(test)));
+        // bin/test repeats only the methods that have failed, because all of them take long.
+        String only = System.getProperty("kafka.only", ".*");
+        return found.filter(test -> test.name().matches(only))
+                .map(test -> DynamicTest.dynamicTest(test.name(), () -> check(test)));
     }
 
     private void check(KafkaTests.Found test) {
         Optional<String> reason = known.reason(test.name());
-        Assumptions.assumeTrue(reason.isEmpty() || Boolean.getBoolean("kafka.known"), reason::get);
+        Assumptions.assumeTrue(
+                reason.isEmpty() || Boolean.getBoolean("kafka.known"), () -> test.name() + ": " + reason.get());
         long startNs = System.nanoTime();
         Optional<Throwable> failure = tests.run(test, reason.isEmpty() ? TIMEOUT : TIMEOUT_WHERE_KNOWN_TO_FAIL);
         // Shows the progress of a long run, and whether a known failure still fails for the reason that is listed.

@@ -1,7 +1,6 @@
 package io.lograft.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
@@ -76,13 +75,13 @@ class ExactlyOnceTest {
 
     @Test
     void streams() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("java"));
+        ExampleClients.buildOrSkip("java");
         count("streams", ExampleClients.java("StreamsCount"));
     }
 
     @Test
     void flink() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("flink"));
+        ExampleClients.buildOrSkip("flink");
         count("flink", ExampleClients.framework("flink", "FlinkCount"));
     }
 
@@ -99,7 +98,7 @@ class ExactlyOnceTest {
 
     @Test
     void spring() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("spring"));
+        ExampleClients.buildOrSkip("spring");
         create("spring-in", PARTITIONS);
         try (OutputTopic output = new OutputTopic(address, create("spring", PARTITIONS));
                 KilledProgram application = start(
@@ -117,7 +116,7 @@ class ExactlyOnceTest {
 
     @Test
     void connectSource() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("java"));
+        ExampleClients.buildOrSkip("java");
         Path lines = Files.createFile(directory.resolve("lines.txt"));
         String listener = "http://127.0.0.1:" + FreePorts.forBrokers(1);
         List<String> settings =
@@ -163,13 +162,13 @@ class ExactlyOnceTest {
 
     @Test
     void kafkaJs() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("node"));
+        ExampleClients.buildOrSkip("node");
         commitsAndAborts("kafkajs", "node", "node/transactions.mjs");
     }
 
     @Test
     void librdkafka() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("python"));
+        ExampleClients.buildOrSkip("python");
         commitsAndAborts("librdkafka", ExampleClients.python(), "python/transactions.py");
     }
 
@@ -200,7 +199,7 @@ class ExactlyOnceTest {
             assertThat(output.committed()).map(ConsumerRecord::value).containsExactly("c1", "last");
         }
 
-        assumeTrue(ExampleClients.isBuilt("go"));
+        ExampleClients.buildOrSkip("go");
         String printed = Shell.inRoot()
                 .run(LONG, ExampleClients.program("go/target/committed"), address, topic, "2")
                 .orFail();

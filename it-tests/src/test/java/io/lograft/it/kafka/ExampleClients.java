@@ -1,5 +1,6 @@
 package io.lograft.it.kafka;
 
+import io.lograft.it.MissingProgram;
 import io.lograft.it.Shell;
 import java.io.File;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,8 +20,6 @@ public final class ExampleClients {
     private static final Duration BUILD_MAX = Duration.ofMinutes(5);
     /** Says which ones, where not all are wanted. */
     private static final String CHOSEN = System.getProperty("kafka.clients", ".*");
-
-    private static final int MISSING = 3;
 
     private ExampleClients() {}
 
@@ -55,15 +55,21 @@ public final class ExampleClients {
         return clients.stream().filter(client -> client.name().matches(CHOSEN)).toList();
     }
 
+    /** Builds the clients of a language. If the machine lacks it, this says so and returns false. */
     public static boolean isBuilt(String language) throws IOException, InterruptedException {
+        Optional<MissingProgram> missing = tryToBuild(language);
+        missing.ifPresent(MissingProgram::report);
+        return missing.isEmpty();
+    }
+
+    /** The same for a test that is skipped without the language. */
+    public static void buildOrSkip(String language) throws IOException, InterruptedException {
+        tryToBuild(language).ifPresent(MissingProgram::skipTest);
+    }
+
+    private static Optional<MissingProgram> tryToBuild(String language) throws IOException, InterruptedException {
         Shell.Result result = Shell.inRoot().run(BUILD_MAX, program("build"), language);
-        if (result.status() == MISSING) {
-            System.out.println("Left out: Kafka clients for " + language + ". "
-                    + result.err().strip());
-            return false;
-        }
-        result.orFail();
-        return true;
+        return MissingProgram.in(result, "Kafka's clients for " + language);
     }
 
     /** The interpreter that has the clients for Python. */

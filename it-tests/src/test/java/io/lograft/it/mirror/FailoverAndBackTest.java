@@ -11,7 +11,6 @@ import static io.lograft.it.mirror.MovedApplications.goesOn;
 import static io.lograft.it.mirror.MovedApplications.lastOfEachKey;
 import static io.lograft.it.mirror.MovedApplications.readAndCommit;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorDescription;
@@ -70,7 +69,7 @@ class FailoverAndBackTest {
 
     @Test
     void recordsGroupsAndStreamsGoOnInBothDirections() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("java"));
+        ExampleClients.buildOrSkip("java");
         Operator eastAdmin = launch(east, "east");
         Operator westAdmin = launch(west, "west");
         east.awaitReady(east.ids());

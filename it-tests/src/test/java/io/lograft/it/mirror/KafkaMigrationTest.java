@@ -9,7 +9,6 @@ import static io.lograft.it.mirror.MovedApplications.goesOn;
 import static io.lograft.it.mirror.MovedApplications.lastOfEachKey;
 import static io.lograft.it.mirror.MovedApplications.readAndCommit;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lograft.client.Lograft;
 import io.lograft.it.ClusterProcesses;
@@ -88,7 +87,7 @@ class KafkaMigrationTest {
 
     @Test
     void recordsGroupsAndStreamsGoOnWhereTheyWere() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("java"));
+        ExampleClients.buildOrSkip("java");
         Path files = Files.createDirectory(directory.resolve("files"));
         Files.writeString(files.resolve("old.properties"), kafka.clientProperties(RealKafka.PASSWORD));
         Files.writeString(files.resolve("wrong.properties"), kafka.clientProperties("not-the-password"));
@@ -150,7 +149,7 @@ class KafkaMigrationTest {
 
     @Test
     void flinkGoesOnFromItsCheckpoint() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("flink"));
+        ExampleClients.buildOrSkip("flink");
         oneBroker.start(directory.resolve("brokers"), MirrorChecks.SETTINGS);
         lograft(oneBroker, "mirror create old --from " + kafka.address()).orFail();
         applications.countWithFlink(kafka.address());

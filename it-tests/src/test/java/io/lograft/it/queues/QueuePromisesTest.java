@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Plants each broken promise in a small history. */
 @Tag("faults")
+@Tag("quick")
 class QueuePromisesTest {
     private static final long BACKOFF_MS = 100;
 

@@ -2,12 +2,12 @@ package io.lograft.it.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.nimbusds.jose.JOSEException;
 import io.lograft.cli.security.HolderFiles;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.it.Eventually;
+import io.lograft.it.MissingProgram;
 import io.lograft.it.Operator;
 import io.lograft.it.Shell;
 import io.lograft.it.kafka.ExampleClients;
@@ -124,7 +124,7 @@ abstract class OtherClientCases {
     /** 2.1.1 reads no PEM, and its SASL does not run on today's JDK. */
     @Test
     void olderAndNewerJavaClients() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("java"));
+        ExampleClients.buildOrSkip("java");
         Path byPassword = cluster.userWithTopic("versions").resolve(HolderFiles.KAFKA_SETTINGS);
         for (String version : List.of("2.1.1", "3.9.2", "4.4.0")) {
             Path settings = version.equals("2.1.1") ? withKeyStore(cluster.certified("versions")) : byPassword;
@@ -158,7 +158,7 @@ abstract class OtherClientCases {
 
     @Test
     void kcatWritesByPasswordAndReadsByCertificate() throws Exception {
-        assumeTrue(ExampleClients.isBuilt("kcat"));
+        ExampleClients.buildOrSkip("kcat");
         Shell.inRoot()
                 .run(
                         "meow\n",
@@ -190,7 +190,7 @@ abstract class OtherClientCases {
 
     @Test
     void pythonByKafkasProtocolAndGrpc() throws Exception {
-        assumeTrue(isBuilt("python"));
+        buildOrSkip("python");
         String python =
                 run("examples/python-with", "confluent_kafka", "kafka", "grpc").strip();
         assertThat(signIn("python", python, "sign_in.py"))
@@ -204,16 +204,15 @@ abstract class OtherClientCases {
 
     @Test
     void nodeByKafkasProtocolAndGrpc() throws Exception {
-        assumeTrue(isBuilt("node"));
+        buildOrSkip("node");
         assertThat(signIn("node", "node", "sign-in.mjs"))
                 .containsExactly("kafkajs plain", "kafkajs scram-sha-256", "kafkajs oauthbearer", "grpc-js");
     }
 
-    /** False where the machine lacks the language. */
-    private static boolean isBuilt(String language) throws Exception {
+    private static void buildOrSkip(String language) throws Exception {
         Shell.Result built = Shell.inRoot().run(Operator.WAIT, "examples/build", language);
-        assertThat(built.status()).as(built.err()).isIn(0, 3);
-        return built.status() == 0 && ExampleClients.isBuilt(language);
+        MissingProgram.in(built, "the gRPC clients for " + language).ifPresent(MissingProgram::skipTest);
+        ExampleClients.buildOrSkip(language);
     }
 
     private List<String> signIn(String user, String interpreter, String script) throws Exception {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** A checker that finds nothing might be blind, so each anomaly is planted in a small history. */
 @Tag("faults")
+@Tag("quick")
 class HistoryCheckerTest {
     private static final TopicPartition LEFT = new TopicPartition("plain", 0);
     private static final TopicPartition RIGHT = new TopicPartition("plain", 1);
