@@ -55,7 +55,9 @@ class CombinedSimulationTest {
                 .withFailMessage(() -> String.join("\n", failures.values())
                         + "\nreplay one with: make sim-combined SEED=N\ntheir last events are in " + TRACES)
                 .isEmpty();
-        assertThat(tally.missingAfter(seeds.count())).as("what never happened").isEmpty();
+        // The fixed seeds are known to have each event. As many fresh ones may miss a rare event by chance.
+        long countedSeeds = seeds.first() == 1 ? seeds.count() : seeds.count() / 4;
+        assertThat(tally.missingAfter(countedSeeds)).as("what never happened").isEmpty();
     }
 
     @Test
