@@ -33,6 +33,19 @@ class ConfigLoaderTest {
 
     /** What others are told, and what the quorum is formed of, is read again by brokers and people. */
     @Test
+    void theRegistryTakesItsDefaultPortOnlyIfNoOtherIsNamed() throws Exception {
+        String ports = "listeners=grpc://:7500,raft://:7501,http://:7502";
+
+        assertThat(load().registry())
+                .isEqualTo(new RegistryConfig(Optional.of(new HostPort("localhost", 8081)), false, 3));
+        assertThat(load("schema.registry.url=http://localhost:8081").registry().listener())
+                .isEmpty();
+        assertThat(load(ports).registry().listener()).isEmpty();
+        assertThat(load(ports + ",registry://:7504").registry())
+                .isEqualTo(new RegistryConfig(Optional.of(new HostPort("", 7504)), true, 3));
+    }
+
+    @Test
     void aValueThatDoesNotHoldGetsANote() throws Exception {
         ConfigReading reading = read(file("""
                 kafka.produce.gather.ms=5
