@@ -19,6 +19,10 @@ missing_packages() {
   type -P mypy > /dev/null || echo mypy
   examples/python-with grpc pip setuptools wheel > /dev/null || echo python3-pip python3-setuptools python3-wheel
   examples/python-with confluent_kafka kafka > /dev/null || echo python3-confluent-kafka python3-kafka
+  examples/python-with kafka gssapi > /dev/null || echo python3-gssapi
+  type -P kinit > /dev/null || echo krb5-user
+  compgen -G '/usr/lib/*/sasl2/libgssapiv2.so' > /dev/null || echo libsasl2-modules-gssapi-mit
+  compgen -G '/usr/lib/*/libverto-libev.so.1' > /dev/null || echo libverto1 libverto-libev1
   [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] && type -P go > /dev/null && type -P gcc > /dev/null \
     || echo golang-go gcc libc6-dev golang-github-shopify-sarama-dev
 }
@@ -46,8 +50,22 @@ install_programs() {
     if apt-cache depends prometheus | grep promtool > /dev/null; then packages+=(promtool); fi # From Debian 13 on.
     (cd target/prometheus && apt-get download -q "${packages[@]}" > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
   fi
+  if wants_kdc; then unpack_kdc; fi
   need_node
 }
+
+# MIT's Kerberos server. Unpacked and not installed, as its packages would start servers.
+unpack_kdc() {
+  if has_kdc || ! apt-cache show krb5-kdc &> /dev/null; then return 0; fi
+  rm -rf target/kerberos
+  mkdir -p target/kerberos
+  if [[ $(id -u) == 0 ]]; then apt-get update -q > /dev/null; fi
+  (cd target/kerberos && apt-get download -q krb5-kdc krb5-admin-server > /dev/null && for deb in *.deb; do dpkg-deb -x "$deb" .; done)
+}
+
+wants_kdc() { wants security || wants packaging; }
+
+has_kdc() { [[ -x target/kerberos/usr/sbin/krb5kdc && -x target/kerberos/usr/sbin/kadmin.local ]]; }
 
 # Helm and a control plane, for the tests of the chart. Debian has neither, so they come from conda-forge.
 install_kubernetes() {
@@ -107,6 +125,10 @@ tags_to_leave_out() {
   if wants packaging && ! has_kubernetes; then
     echo "Left out: the tests of the Helm chart. They need helm, etcd, kube-apiserver and kube-controller-manager, or micromamba." >&2
     tags+=,kubernetes
+  fi
+  if wants_kdc && ! { has_kdc && type -P kinit > /dev/null; }; then
+    echo "Left out: the tests of Kerberos. They need Debian's packages krb5-kdc and krb5-user." >&2
+    tags+=,kerberos
   fi
   if wants storage && ! type -P weed > /dev/null; then
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2

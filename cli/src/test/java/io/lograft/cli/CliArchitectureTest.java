@@ -100,6 +100,7 @@ final class CliArchitectureTest {
                     "org.apache.kafka..",
                     "com.google.gson",
                     "javax.net.ssl",
+                    "javax.security..",
                     "java..");
 
     @ArchTest

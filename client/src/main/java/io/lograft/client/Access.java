@@ -39,9 +39,33 @@ public final class Access {
      * @param mode open, optional or required
      * @param note a warning for the operator; empty for none
      * @param anonymousHosts clients that were served without an identity in the last ten seconds, in the mode optional
+     * @param plaintextClients clients that are signed in without TLS, or were so in the last hour
      */
     public record Protection(
-            int brokerId, String mode, Optional<Instant> certificateExpiry, String note, List<String> anonymousHosts) {}
+            int brokerId,
+            String mode,
+            Optional<Instant> certificateExpiry,
+            String note,
+            List<String> anonymousHosts,
+            List<ClientWithoutTls> plaintextClients) {
+        /** Of a broker at which nobody signs in without TLS. */
+        public Protection(
+                int brokerId,
+                String mode,
+                Optional<Instant> certificateExpiry,
+                String note,
+                List<String> anonymousHosts) {
+            this(brokerId, mode, certificateExpiry, note, anonymousHosts, List.of());
+        }
+    }
+
+    /**
+     * A Kafka client that signs in by {@code SASL_PLAINTEXT}.
+     *
+     * @param host its IP address
+     * @param connections those that are open now
+     */
+    public record ClientWithoutTls(String user, String host, int connections) {}
 
     private final AdminCalls calls;
 
@@ -110,7 +134,11 @@ public final class Access {
                                 .filter(ms -> ms > 0)
                                 .map(Instant::ofEpochMilli),
                         broker.getNote(),
-                        List.copyOf(broker.getAnonymousHostsList())))
+                        List.copyOf(broker.getAnonymousHostsList()),
+                        broker.getPlaintextClientsList().stream()
+                                .map(client -> new ClientWithoutTls(
+                                        client.getUser(), client.getHost(), client.getConnections()))
+                                .toList()))
                 .toList();
     }
 }

@@ -34,8 +34,14 @@ public final class Credentials {
 
     private final Optional<ClientTls> tls;
     private final Map<String, Supplier<String>> headers;
+    private final Optional<Path> tunnel;
 
     private Credentials(Optional<ClientTls> tls, Map<String, Supplier<String>> headers) {
+        this(tls, headers, Optional.empty());
+    }
+
+    private Credentials(Optional<ClientTls> tls, Map<String, Supplier<String>> headers, Optional<Path> tunnel) {
+        this.tunnel = tunnel;
         this.tls = tls;
         this.headers = Map.copyOf(headers);
     }
@@ -43,6 +49,14 @@ public final class Credentials {
     /** No TLS and no identity, for an open cluster. */
     public static Credentials none() {
         return new Credentials(Optional.empty(), Map.of());
+    }
+
+    /**
+     * Sends all calls to a Unix domain socket, whatever the bootstrap address. The program behind it signs in, and carries
+     * each connection to a broker, which relays the calls that are for other brokers.
+     */
+    public static Credentials ofTunnel(Path socket) {
+        return new Credentials(Optional.empty(), Map.of(), Optional.of(socket));
     }
 
     /** The credentials in the directory that {@link #VARIABLE} names, or none. */
@@ -163,10 +177,10 @@ public final class Credentials {
     private Credentials with(String name, Supplier<String> value) {
         Map<String, Supplier<String>> more = new HashMap<>(headers);
         more.put(name, value);
-        return new Credentials(tls, more);
+        return new Credentials(tls, more, tunnel);
     }
 
     ChannelSecurity forChannels() {
-        return new ChannelSecurity(tls, headers);
+        return new ChannelSecurity(tls, headers, tunnel);
     }
 }

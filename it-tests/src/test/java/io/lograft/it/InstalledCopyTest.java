@@ -7,6 +7,7 @@ import io.lograft.cli.local.ReadyProbe;
 import io.lograft.client.Lograft;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TopicDescription;
+import io.lograft.it.security.Kdc;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 class InstalledCopyTest {
     private static final Duration LONG = Duration.ofMinutes(3);
+    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final Map<String, String> ENVIRONMENT =
             Map.of("PATH", "/usr/bin:/bin", "JAVA_HOME", System.getProperty("java.home"));
@@ -176,6 +178,71 @@ class InstalledCopyTest {
         assertThat(unit)
                 .content()
                 .contains("ExecStart=/usr/bin/lograft broker start -c /etc/lograft/broker.properties\n");
+    }
+
+    /** The broker gets the file of a Kafka broker, and the commands get their JAAS file as Kafka's do. */
+    @Test
+    @Tag("kerberos")
+    void thePackageServesTheUsersAndTicketsOfAKafkaFile() throws Exception {
+        try (Kdc kdc = new Kdc(directory)) {
+            firstPort = FreePorts.forBrokers(1);
+            Path bin = packageRoot.resolve("usr/share/lograft/bin");
+            Shell shell = kdc.shell()
+                    .in(directory)
+                    .with("PATH", bin + ":/usr/bin:/bin")
+                    .with("JAVA_HOME", System.getProperty("java.home"))
+                    .with("LOGRAFT_AOT", "off")
+                    .with("LOGRAFT_BOOTSTRAP", "localhost:" + port(1))
+                    .with("LOGRAFT_SECURITY", directory + "/security");
+            shell.run(LONG, bin + "/lograft", "security", "init").orFail();
+            Files.writeString(configuration(1), """
+                    node.id=1
+                    log.dirs=%1$s/log
+                    listeners=grpc://localhost:%2$d,raft://localhost:%3$d,http://localhost:%4$d,SASL_PLAINTEXT://localhost:%5$d
+                    authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                    sasl.enabled.mechanisms=GSSAPI,PLAIN
+                    listener.name.sasl_plaintext.gssapi.sasl.jaas.config=%6$s
+                    listener.name.sasl_plaintext.plain.sasl.jaas.config=%7$s user_admin="weak" user_alice="secret";
+                    security.dir=%1$s/security
+                    sasl.plaintext.mechanisms=GSSAPI,PLAIN
+                    """.formatted(
+                            directory,
+                            port(1),
+                            port(1) + 1,
+                            port(1) + 2,
+                            port(1) + 3,
+                            kdc.jaasEntry("kafka/localhost"),
+                            PLAIN));
+            ProcessBuilder broker = new ProcessBuilder(
+                            bin + "/kafka-server-start.sh", configuration(1).toString())
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output(1).toFile());
+            broker.environment().putAll(shell.environment());
+            brokers.put(1, broker.start());
+            awaitReady(1);
+
+            String importing = "lograft security user import " + configuration(1);
+            assertThat(shell.run(LONG, "sh", "-c", importing + " && lograft security grant alice all topic:orders")
+                            .orFail())
+                    .contains("added: alice\n", "skipped: admin is a super user");
+            Files.writeString(directory.resolve("jaas.conf"), "KafkaClient { " + kdc.jaasEntry("alice") + " };");
+            Files.writeString(
+                    directory.resolve("ticket"), "security.protocol=SASL_PLAINTEXT\nsasl.kerberos.service.name=kafka");
+            Files.writeString(
+                    directory.resolve("password"),
+                    "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=" + PLAIN
+                            + " username=alice password=secret;");
+            String topics = "kafka-topics.sh --bootstrap-server localhost:" + (port(1) + 3) + " --command-config ";
+            assertThat(shell.with("KAFKA_OPTS", "-Djava.security.auth.login.config=jaas.conf")
+                            .run(
+                                    LONG,
+                                    "sh",
+                                    "-c",
+                                    topics + "ticket --create --topic orders && " + topics + "password --list")
+                            .orFail())
+                    .isEqualTo("Created topic orders.\norders\n");
+        }
     }
 
     @Test

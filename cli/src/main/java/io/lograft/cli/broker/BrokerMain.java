@@ -20,6 +20,7 @@ import io.lograft.broker.app.process.Resources;
 import io.lograft.broker.host.LastDirectoryException;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.KafkaOptions;
 import io.lograft.cli.Patience;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.broker.BackgroundStart.Return;
@@ -182,6 +183,7 @@ public final class BrokerMain {
             err.println("error: USAGE: " + e.getMessage());
             return 1;
         }
+        KafkaOptions.apply(System.getenv());
         KafkaServerFile file = KafkaServerFile.read(kafka.file(), kafka.overrides(), OwnMachine.real());
         ConfigReading reading = ConfigLoader.read(file, environment);
         Map<String, String> read = new TreeMap<>(reading.changes());

@@ -33,22 +33,46 @@ final class KafkaCredentials {
         }
     }
 
-    /** For {@code security.protocol=SASL_SSL}. */
+    /** For {@code security.protocol=SASL_SSL} with a password, which gRPC takes too. */
     static Credentials ofSasl(Map<String, String> settings) {
-        AdminClientConfig config = config(settings);
-        String mechanism = config.getString(SaslConfigs.SASL_MECHANISM);
-        if (!mechanism.matches("PLAIN|SCRAM-SHA-(256|512)")) {
-            throw new WrongToolUsageException("sasl.mechanism is " + mechanism + "; this command signs in by PLAIN,"
-                    + " SCRAM-SHA-256 or SCRAM-SHA-512, or by the token in the directory of $" + Credentials.VARIABLE);
-        }
-        JaasContext jaas;
-        try {
-            jaas = JaasContext.loadClientContext(config.values());
-        } catch (IllegalArgumentException unreadable) {
-            // Kafka's message may quote the password.
-            throw wrongJaas();
-        }
+        JaasContext jaas = jaas(config(settings));
         return ofTls(settings).withPassword(option(jaas, "username"), option(jaas, "password"));
+    }
+
+    /** As in Kafka, that is the default mechanism. */
+    static boolean isKerberos(Map<String, String> settings) {
+        return config(settings).getString(SaslConfigs.SASL_MECHANISM).equals(SaslConfigs.GSSAPI_MECHANISM);
+    }
+
+    /** For the sign-ins that only a Kafka listener takes. The caller closes it. */
+    static SaslDialer dialer(Map<String, String> settings) {
+        AdminClientConfig config = config(settings);
+        return new SaslDialer(config, jaas(config));
+    }
+
+    /** Throws {@link WrongToolUsageException} unless the commands can sign in by the mechanism and the JAAS entry. */
+    static void checkSasl(Map<String, String> settings) {
+        jaas(config(settings));
+    }
+
+    private static JaasContext jaas(AdminClientConfig config) {
+        String mechanism = config.getString(SaslConfigs.SASL_MECHANISM);
+        if (!mechanism.matches("GSSAPI|PLAIN|SCRAM-SHA-(256|512)")) {
+            throw new WrongToolUsageException("sasl.mechanism is " + mechanism + "; this command signs in by GSSAPI,"
+                    + " PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512, or by the token in the directory of $"
+                    + Credentials.VARIABLE);
+        }
+        try {
+            return JaasContext.loadClientContext(config.values());
+        } catch (IllegalArgumentException | SecurityException unreadable) {
+            // Kafka's message may quote the password.
+            throw mechanism.equals(SaslConfigs.GSSAPI_MECHANISM) ? wrongKerberosJaas() : wrongJaas();
+        }
+    }
+
+    private static WrongToolUsageException wrongKerberosJaas() {
+        return new WrongToolUsageException("sasl.mechanism is GSSAPI, and sasl.jaas.config is missing, or not like:"
+                + " com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
     }
 
     private static String option(JaasContext jaas, String name) {

@@ -3,6 +3,7 @@ package io.lograft.cli.kafka;
 import io.lograft.broker.app.logging.LoggingSetup;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
+import io.lograft.cli.KafkaOptions;
 import io.lograft.cli.Main;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
@@ -99,6 +100,7 @@ public final class KafkaTools {
     /** The first argument is the name of the tool, as {@code kafka-topics.sh}. */
     public static void main(String[] args) {
         System.setProperty(LoggingSetup.KAFKA_TOOL_PROPERTY, "true");
+        KafkaOptions.apply(System.getenv());
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         System.exit(run(Arrays.asList(args), System.getenv(), ResultStream.standard(), err));
     }
@@ -173,19 +175,15 @@ public final class KafkaTools {
     }
 
     private int run(Translation translation) {
-        Credentials credentials;
         try (ToolClients clients = new ToolClients(translation.line(), environment, err)) {
             translation.work().run(clients, out);
-            if (translation.steps().isEmpty()) {
-                return DONE;
+            clients.disconnect();
+            int status = DONE;
+            for (Step step : translation.steps()) {
+                status = Math.max(status, run(step, clients.credentials()));
             }
-            credentials = clients.credentials();
+            return status;
         }
-        int status = DONE;
-        for (Step step : translation.steps()) {
-            status = Math.max(status, run(step, credentials));
-        }
-        return status;
     }
 
     private int run(Step step, Credentials credentials) {

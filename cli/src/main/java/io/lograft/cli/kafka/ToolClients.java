@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.ShareConsumer;
@@ -39,6 +40,7 @@ final class ToolClients implements AutoCloseable {
     private final Map<String, String> environment;
     private final PrintStream err;
     private Credentials credentials;
+    private SaslTunnel tunnel;
     private Lograft lograft;
     private Admin admin;
     private boolean isSearched;
@@ -61,7 +63,11 @@ final class ToolClients implements AutoCloseable {
                 case "" -> directory().map(Credentials::of).orElseGet(Credentials::none);
                 case "PLAINTEXT" -> Credentials.none();
                 case "SSL" -> KafkaCredentials.ofTls(line.settings());
-                default -> KafkaCredentials.ofSasl(line.settings());
+                case "SASL_SSL" ->
+                    KafkaCredentials.isKerberos(line.settings())
+                            ? throughTunnel()
+                            : KafkaCredentials.ofSasl(line.settings());
+                default -> throughTunnel();
             };
             String clientId = line.settings().getOrDefault("client.id", "").strip();
             credentials = clientId.matches("[ -~]+") ? credentials.withClientId(clientId) : credentials;
@@ -69,11 +75,31 @@ final class ToolClients implements AutoCloseable {
         return credentials;
     }
 
+    /** Kafka's client signs in first. It names the cause of a refusal, and finds the other brokers for a failover. */
+    private Credentials throughTunnel() {
+        KafkaCredentials.checkSasl(line.settings());
+        Answer found = first(given(), Optional.empty())
+                .orElseThrow(() -> new CliFailure(
+                        "UNAVAILABLE",
+                        "Kerberos and SASL_PLAINTEXT need a listener for Kafka's clients (port 9092 by default), and none"
+                                + " answers at --bootstrap-server " + String.join(",", given())));
+        Stream<String> others =
+                found.cluster().brokers().stream().map(broker -> Utils.formatAddress(broker.host(), broker.port()));
+        List<String> listeners =
+                Stream.concat(Stream.of(found.address()), others).distinct().toList();
+        tunnel = new SaslTunnel(KafkaCredentials.dialer(line.settings()), listeners, err);
+        return tunnel.credentials();
+    }
+
+    private List<String> given() {
+        return List.of(line.bootstrap().orElse("").split("\\s*,\\s*", -1));
+    }
+
     private String protocol() {
         String protocol = line.settings().getOrDefault(PROTOCOL, "").strip().toUpperCase(Locale.ROOT);
-        if (!protocol.matches("|PLAINTEXT|SSL|SASL_SSL")) {
-            throw new WrongToolUsageException(PROTOCOL + " is " + protocol
-                    + "; brokers speak PLAINTEXT, SSL and SASL_SSL, and take no password without TLS");
+        if (!protocol.matches("|PLAINTEXT|SSL|SASL_PLAINTEXT|SASL_SSL")) {
+            throw new WrongToolUsageException(
+                    PROTOCOL + " is " + protocol + "; brokers speak PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL");
         }
         return protocol;
     }
@@ -148,8 +174,7 @@ final class ToolClients implements AutoCloseable {
     private boolean search() {
         if (!isSearched) {
             isSearched = true;
-            List<String> given = List.of(line.bootstrap().orElse("").split("\\s*,\\s*", -1));
-            answer = first(given, Optional.empty())
+            answer = first(given(), Optional.empty())
                     .or(() -> first(
                             lograft().admin().kafkaAddresses(),
                             Optional.of(lograft().admin().describeCluster().clusterId())))
@@ -210,13 +235,23 @@ final class ToolClients implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
+    /** Closes the clients. The credentials can still be used. */
+    void disconnect() {
         if (admin != null) {
             admin.close(Duration.ZERO);
+            admin = null;
         }
         if (lograft != null) {
             lograft.close();
+            lograft = null;
+        }
+    }
+
+    @Override
+    public void close() {
+        disconnect();
+        if (tunnel != null) {
+            tunnel.close();
         }
     }
 }

@@ -157,7 +157,8 @@ public final class CertificateCommands {
     @Command(
             name = "status",
             description =
-                    "Show each broker's mode, when its certificate expires, and who still calls it without an identity.",
+                    "Show each broker's mode, when its certificate expires, and who still calls it without an identity"
+                            + " or without TLS.",
             footer = {"", "Example:", "  lograft security status"})
     static final class Status extends SecurityVerb {
         private record Protected(
@@ -165,7 +166,16 @@ public final class CertificateCommands {
                 String mode,
                 Optional<String> certificateExpires,
                 List<String> anonymousHosts,
+                List<WithoutTls> withoutTls,
                 String note) {}
+
+        private record WithoutTls(String user, String host, int connections) {
+            /** For the table. */
+            @Override
+            public String toString() {
+                return user + "@" + host;
+            }
+        }
 
         @Override
         void run(CliContext context) {
@@ -176,12 +186,17 @@ public final class CertificateCommands {
                                     broker.mode(),
                                     broker.certificateExpiry().map(Instant::toString),
                                     broker.anonymousHosts(),
+                                    broker.plaintextClients().stream()
+                                            .map(client ->
+                                                    new WithoutTls(client.user(), client.host(), client.connections()))
+                                            .toList(),
                                     broker.note()))
                             .toList(),
                     "BROKER",
                     "MODE",
                     "CERTIFICATE EXPIRES",
                     "ANONYMOUS CLIENTS",
+                    "WITHOUT TLS",
                     "NOTE");
         }
     }

@@ -21,8 +21,13 @@ import picocli.CommandLine.Parameters;
 /** The verbs of {@code security} about users. */
 @Command(
         name = "user",
-        description = "Add, remove and list users.",
-        subcommands = {UserCommands.Add.class, UserCommands.Remove.class, UserCommands.Listing.class})
+        description = "Add, import, remove and list users.",
+        subcommands = {
+            UserCommands.Add.class,
+            ImportUsersCommand.class,
+            UserCommands.Remove.class,
+            UserCommands.Listing.class
+        })
 final class UserCommands extends NounCommand {
     @Command(
             name = "add",

@@ -319,7 +319,7 @@ class ToolOutputTest {
         Files.writeString(file, "security.protocol=SASL_PLAINTEXT");
         assertThat(run("kafka-topics.sh", "--list", "--command-config", file.toString()))
                 .isOne();
-        assertThat(err).contains("take no password without TLS");
+        assertThat(err).contains("sasl.mechanism is GSSAPI, and sasl.jaas.config is missing");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.lograft.client.tls.TlsFiles;
 import io.lograft.wire.CallHeaders;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,9 +25,11 @@ import javax.net.ssl.SSLException;
 public final class ChannelSecurity implements ClientInterceptor {
     private final Optional<SslContext> tls;
     private final Map<String, Supplier<String>> headers;
+    private final Optional<Path> tunnel;
 
     /** Plaintext where {@code tls} is empty. */
-    public ChannelSecurity(Optional<ClientTls> tls, Map<String, Supplier<String>> headers) {
+    public ChannelSecurity(Optional<ClientTls> tls, Map<String, Supplier<String>> headers, Optional<Path> tunnel) {
+        this.tunnel = tunnel;
         this.tls = tls.map(ChannelSecurity::context);
         this.headers = headers;
     }
@@ -45,6 +48,11 @@ public final class ChannelSecurity implements ClientInterceptor {
         } catch (SSLException unsupported) {
             throw new IllegalStateException("this JVM cannot speak TLS", unsupported);
         }
+    }
+
+    /** The Unix domain socket that all connections go to, if there is one. */
+    Optional<Path> tunnel() {
+        return tunnel;
     }
 
     boolean isEncrypted() {

@@ -1,6 +1,7 @@
 package io.lograft.client.transport;
 
 import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.lograft.client.core.ServerAddress;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -11,11 +12,16 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,7 +101,10 @@ public final class ClientLoop implements AutoCloseable {
     }
 
     ManagedChannel channel(ServerAddress address, int connectTimeoutMs, ChannelSecurity security) {
-        return security.applyTo(Http2Tuning.applyTo(HostChannels.ofClient(address.host(), address.port()), sockets))
+        NettyChannelBuilder channel = security.tunnel()
+                .map(ClientLoop::toTunnel)
+                .orElseGet(() -> Http2Tuning.applyTo(HostChannels.ofClient(address.host(), address.port()), sockets));
+        return security.applyTo(channel)
                 .eventLoopGroup(group)
                 .userAgent(userAgent())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
@@ -106,6 +115,18 @@ public final class ClientLoop implements AutoCloseable {
                 .keepAliveTime(10, TimeUnit.SECONDS)
                 .keepAliveTimeout(5, TimeUnit.SECONDS)
                 .build();
+    }
+
+    private static NettyChannelBuilder toTunnel(Path socket) {
+        NettyChannelBuilder channel = Epoll.isAvailable()
+                ? Http2Tuning.applyTo(
+                        NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile())),
+                        EpollDomainSocketChannel::new)
+                : Http2Tuning.applyTo(
+                        NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(socket)),
+                        NioDomainSocketChannel::new);
+        // Such a socket has no keep-alive, and Netty would warn of the option.
+        return channel.overrideAuthority("localhost").withOption(ChannelOption.SO_KEEPALIVE, null);
     }
 
     /** The manifest of an application's own jar may have replaced ours, and its version is not the SDK's. */

@@ -100,6 +100,10 @@ public final class Connections {
      * can take seconds. It is needed inside a container, where {@code localhost:7400} looks like an external address.
      */
     private List<ServerAddress> addressesOf(ClusterView.Broker broker) {
+        if (security.tunnel().isPresent()) {
+            // Every address leads to the broker at the end of the tunnel.
+            return List.of();
+        }
         ServerAddress advertised = new ServerAddress(broker.host(), broker.port());
         ServerAddress outside = external.get(broker.id());
         if (outside == null) {

@@ -86,7 +86,9 @@ class QueueCallsTest {
         fake.createTopic("orders", 3);
         ORDERS.forEach(partition -> fake.moveLeader(partition, 1));
         session = new Session(
-                ServerAddress.parseList(fake.bootstrap()), TIMEOUT_MS, new ChannelSecurity(Optional.empty(), Map.of()));
+                ServerAddress.parseList(fake.bootstrap()),
+                TIMEOUT_MS,
+                new ChannelSecurity(Optional.empty(), Map.of(), Optional.empty()));
         calls = new QueueCalls(session, TIMEOUT_MS);
         calls.topic("orders");
     }

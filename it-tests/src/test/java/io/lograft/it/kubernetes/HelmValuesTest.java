@@ -171,6 +171,23 @@ class HelmValuesTest {
                 .doesNotContain("secret", "ClusterRole", "--node");
     }
 
+    /** The values of the manual's page on SASL. */
+    @Test
+    void aKeytabComesFromASecretAndOneListenerGoesWithoutTls() throws Exception {
+        assertThat(render("""
+                        extraSecrets: [kerberos]
+                        settings:
+                          sasl.plaintext.listeners: 9092
+                          sasl.kerberos.keytab: /etc/lograft/secrets/kerberos/kafka.keytab
+                        """).orFail())
+                .contains(
+                        "sasl.plaintext.listeners=9092\n",
+                        ",kafka://:9092",
+                        "sasl.kerberos.keytab=/etc/lograft/secrets/kerberos/kafka.keytab\n",
+                        "mountPath: /etc/lograft/secrets/kerberos,",
+                        "advertised.listeners=kafka://shop-lograft-0.shop-lograft-brokers.logs.svc.cluster.local:9092");
+    }
+
     @Test
     void prometheusGetsTheProjectsRulesAndAUser() throws Exception {
         List<String> rules = Files.readAllLines(Shell.ROOT.resolve("config/prometheus/lograft-rules.yml"));

@@ -118,6 +118,39 @@ class ImageJavaTest {
         }
     }
 
+    /** A broker accepts tickets, and a command and a mirror get them. The mirror has kcat's file, with a relative path. */
+    @Test
+    @Tag("kerberos")
+    void signsInWithKerberos() throws Exception {
+        try (KerberosCluster source = new KerberosCluster(Files.createDirectory(directory.resolve("source")), 1)) {
+            source.brokers.runOn(java);
+            source.start();
+            source.userWithTopic("orders");
+            source.operator.runs("security grant orders describe cluster");
+            shell = source.kdc
+                    .shell()
+                    .with("LOGRAFT_JAVA_HOME", java.toString())
+                    .with("LOGRAFT_AOT", "off");
+            run("echo by ticket | bin/kafka-console-producer.sh --topic orders --bootstrap-server " + source.inside()
+                    + " --command-config " + source.file(source.byTicket("orders")));
+
+            Path files = Files.createDirectory(directory.resolve("mirrors"));
+            Files.copy(source.kdc.keytab("orders/mirror"), files.resolve("mirror.keytab"));
+            Files.writeString(files.resolve("kcat.conf"), """
+                    bootstrap.servers=%s
+                    security.protocol=sasl_plaintext
+                    sasl.kerberos.principal=orders/mirror
+                    sasl.kerberos.keytab=mirror.keytab
+                    """.formatted(source.inside()));
+            copy.runOn(java);
+            copy.surround(1, source.kdc.variables());
+            copy.start(directory.resolve("copy"), "mirror.config.dir=" + files);
+            Operator operator = new Operator(copy);
+            operator.runs("mirror create old --topic orders --from-config kcat.conf --from " + source.inside());
+            operator.sees("consume orders --from-beginning --until-end", "by ticket");
+        }
+    }
+
     private static HttpServer registry() throws Exception {
         HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         for (int id = 1; id <= SCHEMAS.size(); id++) {

@@ -30,6 +30,8 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
@@ -61,7 +63,13 @@ abstract class OtherClientCases {
         OneRecordMain.write(settings, "java", "plain");
         settings.put("security.protocol", "SASL_PLAINTEXT");
         assertThatThrownBy(() -> OneRecordMain.write(settings, "java", "unencrypted"))
-                .hasMessageContaining("not enabled");
+                .hasMessageContaining("not enabled in the server, enabled mechanisms are []");
+        try (KafkaWire wire = new KafkaWire(cluster.brokers.grpcPort(1) + 3, cluster.stranger())) {
+            SaslHandshakeResponseData offer =
+                    (SaslHandshakeResponseData) wire.ask(ApiKeys.SASL_HANDSHAKE, (short) 1, Map.of("*", "GSSAPI"))
+                            .orElseThrow();
+            assertThat(offer.mechanisms()).containsExactly("OAUTHBEARER", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
+        }
 
         assertThat(written("java")).containsExactly("certificate", "256", "512", "plain");
     }

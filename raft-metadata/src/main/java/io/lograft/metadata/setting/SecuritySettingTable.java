@@ -54,5 +54,33 @@ public final class SecuritySettingTable {
             .byDefault("sub")
             .described("The claim of a token that names the user.");
 
+    public static final Setting<String> PLAINTEXT_LISTENERS = ROWS.broker(
+                    "sasl.plaintext.listeners", list("names from kafka.listener.names, or ports, several with commas"))
+            .described("The Kafka listeners at which clients may sign in without TLS (SASL_PLAINTEXT). Their records"
+                    + " cross the network unencrypted. These listeners still accept TLS too.");
+
+    public static final Setting<String> PLAINTEXT_MECHANISMS = ROWS.broker(
+                    "sasl.plaintext.mechanisms",
+                    list("SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, PLAIN or OAUTHBEARER, several with commas"))
+            .byDefault("SCRAM-SHA-256,SCRAM-SHA-512,GSSAPI")
+            .described("The mechanisms that those listeners accept without TLS. PLAIN and OAUTHBEARER send the secret"
+                    + " itself, so anyone who reads the traffic can sign in with it, also to gRPC and the console.");
+
+    public static final Setting<String> KERBEROS_KEYTAB = ROWS.broker("sasl.kerberos.keytab", text("a file"))
+            .described("The broker's Kerberos keys. If it is set, Kafka clients can sign in with GSSAPI. The broker"
+                    + " reloads a changed file without a restart.");
+
+    public static final Setting<String> KERBEROS_SERVICE = ROWS.broker(
+                    "sasl.kerberos.service.name", text("the first component of the broker's principals"))
+            .byDefault("kafka")
+            .described("The broker accepts tickets for each principal of this service in its keytab.");
+
+    public static final Setting<String> KERBEROS_RULES = ROWS.broker(
+                    "sasl.kerberos.principal.to.local.rules",
+                    list("DEFAULT, or a rule like RULE:[1:$1]s/FROM/TO/, several with commas"))
+            .byDefault("DEFAULT")
+            .described("Kafka's rules that turn a Kerberos principal into a user's name. DEFAULT takes the first"
+                    + " component of a principal in the default realm. A principal that matches no rule is refused.");
+
     private SecuritySettingTable() {}
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -19,6 +20,7 @@ import java.util.regex.Pattern;
  */
 public record MirrorFiles(Optional<String> directory) {
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,199}");
+    private static final Pattern RELATIVE_KEYTAB = Pattern.compile("(\\skeyTab\\s*=\\s*\")(?!/|file:|\\$\\{)");
     private static final int BYTES_MAX = 1 << 20;
 
     /** Has no settings for an empty name. Throws {@link MirrorException}. */
@@ -52,7 +54,14 @@ public record MirrorFiles(Optional<String> directory) {
         }
         Map<String, String> settings = ClientFile.parse(source, text);
         new MirrorCertificates(source, Path.of(directory.get()), settings).resolve();
+        settings.computeIfPresent("sasl.jaas.config", (key, entry) -> withWholeKeytabPath(entry));
         return settings;
+    }
+
+    /** A relative path begins in the directory, as that of a certificate does. */
+    private String withWholeKeytabPath(String jaasEntry) {
+        String start = Path.of(directory.orElseThrow()).toAbsolutePath() + "/";
+        return RELATIVE_KEYTAB.matcher(jaasEntry).replaceFirst("$1" + Matcher.quoteReplacement(start));
     }
 
     private static MirrorException refusal(String message) {

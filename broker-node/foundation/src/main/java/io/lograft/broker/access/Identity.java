@@ -22,6 +22,8 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
         CERTIFICATE,
         PASSWORD,
         TOKEN,
+        /** Of Kerberos. */
+        TICKET,
         /** A broker's certificate; where plaintext is served, its word. */
         BROKER
     }
@@ -53,7 +55,9 @@ public record Identity(String name, Proof proof, String host, long expiresMs, Op
 
     /** The fields that rights depend on, in ASCII, for another broker. */
     public String text() {
-        return proof + " " + host + " " + URLEncoder.encode(name, StandardCharsets.UTF_8);
+        // A ticket has the rights of a token, and brokers of version 0.3.0 know only that word.
+        return (proof == Proof.TICKET ? Proof.TOKEN : proof) + " " + host + " "
+                + URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
     public String principal() {

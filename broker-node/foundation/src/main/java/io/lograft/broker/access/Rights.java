@@ -177,9 +177,10 @@ public final class Rights {
         return rules.values().stream().flatMap(List::stream);
     }
 
-    /** No token makes one: its issuer, who chooses the names, may have an "admin" of its own. */
-    boolean isSuperUser(Identity who) {
-        return superUsers.contains(who.name()) && who.proof() != Identity.Proof.TOKEN && !who.isAnonymous();
+    /** No token or ticket makes one: its issuer, who chooses the names, may have an "admin" of its own. */
+    public boolean isSuperUser(Identity who) {
+        boolean isNamedByOthers = who.proof() == Identity.Proof.TOKEN || who.proof() == Identity.Proof.TICKET;
+        return superUsers.contains(who.name()) && !isNamedByOthers && !who.isAnonymous();
     }
 
     boolean isBlocked(Identity who) {

@@ -465,6 +465,12 @@ public enum Metric {
             "lograft_certificate_reload_failures",
             "How often new certificate files could not be used."),
     FAILED_LOGINS(Section.SECURITY, Type.COUNTER, "lograft_failed_logins", "Logins that were refused."),
+    PLAINTEXT_CONNECTIONS(
+            Section.SECURITY,
+            Type.GAUGE,
+            "lograft_sasl_plaintext_connections",
+            "The open connections of a user who has signed in without TLS. The first 200 such users are shown.",
+            "user"),
     DENIALS(Section.SECURITY, Type.COUNTER, "lograft_denials", "Operations that were denied for lack of a permission."),
     THROTTLED_TIME(
             Section.SECURITY,

@@ -1,4 +1,5 @@
 /**
- * Keeps the names and messages that users choose from steering a terminal or forging a line of a log.
+ * Users' texts that both brokers and commands handle. {@code TerminalText} keeps names and messages from steering a
+ * terminal or forging a line of a log. {@code JaasEntry} reads the JAAS entries of a Kafka broker.
  */
 package io.lograft.broker.text;

@@ -213,7 +213,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      * For the head of a new connection to such a server: carries it to this port where it is a gRPC client's.
      */
     public ChannelHandler detour(InetSocketAddress grpc) {
-        return new GrpcDetour(new TcpProxy(proxiedAddresses, grpc));
+        return new GrpcDetour(proxiedAddresses, grpc, Optional.empty());
     }
 
     public ProxiedAddresses proxiedAddresses() {

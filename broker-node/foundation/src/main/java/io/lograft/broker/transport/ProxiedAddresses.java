@@ -1,10 +1,12 @@
 package io.lograft.broker.transport;
 
+import io.lograft.broker.access.Identity;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -16,7 +18,9 @@ public final class ProxiedAddresses {
     /** gRPC may still read a connection, and ask about it, after its proxy has closed it. */
     private static final long KEPT_SECONDS = 60;
 
-    private final Map<List<SocketAddress>, InetSocketAddress> carried = new ConcurrentHashMap<>();
+    private record Origin(InetSocketAddress address, Channel carrying, Optional<Identity> signedIn) {}
+
+    private final Map<List<SocketAddress>, Origin> carried = new ConcurrentHashMap<>();
 
     /** The client's address for the connection that the gRPC port has accepted with these two ends. */
     public String hostOf(InetSocketAddress remote, InetSocketAddress local) {
@@ -25,12 +29,26 @@ public final class ProxiedAddresses {
 
     /** The same with the client's port. */
     public InetSocketAddress originOf(InetSocketAddress remote, InetSocketAddress local) {
-        return carried.getOrDefault(List.<SocketAddress>of(remote, local), remote);
+        return find(remote, local).map(Origin::address).orElse(remote);
     }
 
-    void add(Channel client, Channel carrying) {
+    /**
+     * The user who has signed in by SASL on that connection before it was carried here. Once it is closed, any program of
+     * this machine may get its port, so only an open one counts.
+     */
+    public Optional<Identity> userOf(InetSocketAddress remote, InetSocketAddress local) {
+        return find(remote, local)
+                .filter(origin -> origin.carrying().isActive())
+                .flatMap(Origin::signedIn);
+    }
+
+    private Optional<Origin> find(InetSocketAddress remote, InetSocketAddress local) {
+        return Optional.ofNullable(carried.get(List.<SocketAddress>of(remote, local)));
+    }
+
+    void add(Channel client, Channel carrying, Optional<Identity> signedIn) {
         List<SocketAddress> ends = List.of(carrying.localAddress(), carrying.remoteAddress());
-        InetSocketAddress origin = (InetSocketAddress) client.remoteAddress();
+        Origin origin = new Origin((InetSocketAddress) client.remoteAddress(), carrying, signedIn);
         carried.put(ends, origin);
         carrying.closeFuture()
                 .addListener(closed -> carrying.eventLoop()

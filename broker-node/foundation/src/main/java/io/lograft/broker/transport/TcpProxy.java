@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.lograft.broker.access.Identity;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -12,6 +13,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Carries a connection byte by byte from a Kafka listener to the gRPC port, from its first bytes on. gRPC's server cannot
@@ -21,9 +23,11 @@ import java.util.List;
 final class TcpProxy extends ChannelInboundHandlerAdapter {
     private final ProxiedAddresses proxiedAddresses;
     private final InetSocketAddress target;
+    private final Optional<Identity> signedIn;
     private final List<Object> early = new ArrayList<>();
 
-    TcpProxy(ProxiedAddresses proxiedAddresses, InetSocketAddress target) {
+    TcpProxy(ProxiedAddresses proxiedAddresses, InetSocketAddress target, Optional<Identity> signedIn) {
+        this.signedIn = signedIn;
         this.proxiedAddresses = proxiedAddresses;
         this.target = target;
     }
@@ -53,7 +57,7 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
             client.close();
             return;
         }
-        proxiedAddresses.add(client, carrying);
+        proxiedAddresses.add(client, carrying, signedIn);
         client.pipeline().replace(this, null, new Pipe(carrying));
         client.config().setAutoRead(true);
         early.forEach(carrying::writeAndFlush);

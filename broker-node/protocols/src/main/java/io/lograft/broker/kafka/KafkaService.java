@@ -3,7 +3,7 @@ package io.lograft.broker.kafka;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
-import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.group.service.GroupCoordination;
@@ -108,7 +108,7 @@ public final class KafkaService {
     public record Settings(RuntimeChanges changes, SettingSources sources, DeadLetterTopics deadLetterTopics) {}
 
     /** The services for sign-ins and for changes of rights. */
-    public record Security(Logins logins, Optional<BrokerTls> tls, AccessChanges changes) {}
+    public record Security(Mechanisms mechanisms, Optional<BrokerTls> tls, AccessChanges changes) {}
 
     /** The parts of the broker that serve, whatever the protocol. */
     public record Parts(
@@ -150,7 +150,7 @@ public final class KafkaService {
     public KafkaService(Parts parts, EventLoopGroup readers, long requestBytes, long fetchBytes) {
         this.security = parts.security();
         this.leaderWaits = parts.leaderWaits();
-        this.connections = new ConnectionSetup(requestBytes, security.logins(), security.tls());
+        this.connections = new ConnectionSetup(requestBytes, security.mechanisms(), security.tls());
         this.cluster = new KafkaCluster(parts.state(), parts.listeners());
         this.batches = new RequestBatches(cluster, parts.topics().controller(), parts.limits());
         TopicCreation creation = new TopicCreation(

@@ -2,6 +2,7 @@ package io.lograft.broker.kafka;
 
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
+import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedDirectories;
@@ -183,7 +184,7 @@ public final class ServedBroker implements AutoCloseable {
                                         settings,
                                         new TopicChanges(metadata::submit, TopicDefaults.STANDARD, metadata::image))),
                         new KafkaService.Security(
-                                TestAccess.logins(mode, metadata::image),
+                                new Mechanisms(TestAccess.logins(mode, metadata::image)),
                                 Optional.empty(),
                                 new AccessChanges(metadata::submit)),
                         BrokerMetrics.NONE),

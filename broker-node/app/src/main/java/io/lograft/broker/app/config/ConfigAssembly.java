@@ -70,7 +70,7 @@ final class ConfigAssembly {
                 MirrorConfig.of(values),
                 RegistryConfig.of(values),
                 operations(),
-                SecurityKeys.read(values, isPlaintextMeant));
+                SecurityKeys.read(values, network.kafka(), isPlaintextMeant));
     }
 
     private OperationsConfig operations() throws ConfigException {

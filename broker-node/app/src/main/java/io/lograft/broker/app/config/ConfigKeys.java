@@ -65,7 +65,11 @@ final class ConfigKeys {
             SecurityKeys.PRINCIPAL_RULES,
             SecurityKeys.AUDIT_FILE,
             SecurityKeys.TOKEN_KEYS,
-            SecurityKeys.TOKEN_AUDIENCES);
+            SecurityKeys.TOKEN_AUDIENCES,
+            SaslKeys.LISTENERS,
+            SaslKeys.MECHANISMS,
+            SaslKeys.KEYTAB,
+            SaslKeys.RULES);
 
     private static final int VOTERS_MAX = 7;
 

@@ -52,8 +52,12 @@ public final class ConfigLoader {
 
     private static final Map<String, Setting<?>> KEYS = ConfigKeys.ALL;
 
-    private static final Set<Setting<?>> PATHS =
-            Set.of(ConfigKeys.LOG_DIRS, ConfigKeys.METADATA_DIR, SecurityKeys.DIRECTORY, SecurityKeys.AUDIT_FILE);
+    private static final Set<Setting<?>> PATHS = Set.of(
+            ConfigKeys.LOG_DIRS,
+            ConfigKeys.METADATA_DIR,
+            SecurityKeys.DIRECTORY,
+            SecurityKeys.AUDIT_FILE,
+            SaslKeys.KEYTAB);
 
     private final Map<String, String> environment;
     private final Map<String, SettingValue> settings = new HashMap<>();
@@ -106,6 +110,7 @@ public final class ConfigLoader {
             }
         });
         loader.notes.addAll(file.notes());
+        loader.refuseUnlessWaived(file.unkept(), file.origin());
         // Kafka's own script does not read them, and neither may the process in the background.
         String variables = OperationsSettingTable.READS_KAFKA_VARIABLES.key();
         loader.put(variables, variables, "false", file.origin());
@@ -148,6 +153,14 @@ public final class ConfigLoader {
         variables.settings().forEach((key, text) -> put(key, key, text, KafkaVariables.ORIGIN));
         notes.addAll(variables.notes());
         isPlaintextMeant = variables.namesListeners();
+        refuseUnlessWaived(variables.unkept(), KafkaVariables.ORIGIN);
+    }
+
+    /** To be called when all sources are read. */
+    private void refuseUnlessWaived(List<UnkeptLine> lines, String origin) {
+        lines.stream()
+                .filter(line -> line.waivedBy().filter(settings::containsKey).isEmpty())
+                .forEach(line -> faults.add(line.fault(origin)));
     }
 
     static boolean isPath(String key) {

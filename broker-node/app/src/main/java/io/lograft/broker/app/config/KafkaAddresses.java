@@ -197,7 +197,7 @@ final class KafkaAddresses {
                 own.put(name, address);
                 continue;
             }
-            checkPlain(name, controllers.contains(name));
+            checkProtocol(name);
             if (controllers.contains(name)) {
                 controller = controller.or(() -> Optional.of(address));
             } else if (clients.put(name, address) != null) {
@@ -225,16 +225,10 @@ final class KafkaAddresses {
         return text.toUpperCase(Locale.ROOT);
     }
 
-    private void checkPlain(String name, boolean isController) {
-        String protocol =
-                split(capitals(kafka.getOrDefault("listener.security.protocol.map", ""))
-                                .replace(" ", ""))
-                        .stream()
-                        .filter(entry -> entry.startsWith(name + ":"))
-                        .map(entry -> entry.substring(name.length() + 1))
-                        .findFirst()
-                        .orElse(isController || name.equals("KAFKA") ? "PLAINTEXT" : name);
-        if (!protocol.equalsIgnoreCase("PLAINTEXT")) {
+    /** {@link KafkaSasl} judges the listeners with SASL. */
+    private void checkProtocol(String name) {
+        String protocol = new ListenerProtocols(kafka).of(name);
+        if (!protocol.equals(ListenerProtocols.PLAINTEXT) && !ListenerProtocols.isSasl(protocol)) {
             throw new IllegalArgumentException(
                     "listeners: " + name + " asks for " + protocol
                             + ", but Lograft does not set security per listener: write PLAINTEXT and set"

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.text.JaasEntry;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
 import io.lograft.metadata.setting.RecordSettingTable;
@@ -33,11 +34,16 @@ import java.util.TreeSet;
  *
  * @param settings by the names here
  * @param notes a line each
+ * @param unkept lines that stop the start, unless another source has the setting that waives them
  * @param origin the file, for messages about its values
  * @param overridden settings that the command line gives, over which the environment does not win
  */
 public record KafkaServerFile(
-        SortedMap<String, String> settings, List<String> notes, String origin, Set<String> overridden) {
+        SortedMap<String, String> settings,
+        List<String> notes,
+        List<UnkeptLine> unkept,
+        String origin,
+        Set<String> overridden) {
     /** Settings whose guarantee Lograft would not keep; for any other a note is enough. */
     private static final Map<String, String> PROMISES = Map.of(
             "alter.config.policy.class.name", "",
@@ -50,6 +56,7 @@ public record KafkaServerFile(
 
     public KafkaServerFile {
         notes = List.copyOf(notes);
+        unkept = List.copyOf(unkept);
     }
 
     /**
@@ -78,7 +85,8 @@ public record KafkaServerFile(
                     file + " has no settings; a Kafka broker's file has at least node.id and listeners");
         }
         KafkaServerFile translated = translate(kafka, file.toString(), machine);
-        return new KafkaServerFile(translated.settings, translated.notes, translated.origin, keys(overridden));
+        return new KafkaServerFile(
+                translated.settings, translated.notes, translated.unkept, translated.origin, keys(overridden));
     }
 
     /** Which settings here follow from these of Kafka. */
@@ -99,6 +107,8 @@ public record KafkaServerFile(
             throws ConfigException {
         List<String> notes = new ArrayList<>();
         Map<String, String> kafka = asMeant(written, origin, notes);
+        KafkaSasl.Outcome sasl = KafkaSasl.translate(kafka);
+        kafka.keySet().removeIf(name -> sasl.read().contains(name) && !ConfigKeys.ALL.containsKey(name));
         checkPromises(kafka, origin);
         if (kafka.containsKey("node.id")
                 && !kafka.get("node.id")
@@ -114,6 +124,10 @@ public record KafkaServerFile(
                 });
         rest.takeTopicKeys();
         SortedMap<String, String> settings = rest.settings;
+        // The names of tickets may have been read from a listener's own settings, which win over the broker's in Kafka.
+        sasl.settings()
+                .forEach((key, value) -> settings.merge(
+                        key, value, (given, derived) -> KafkaSasl.KERBEROS_NAMES.contains(key) ? derived : given));
         // Kafka has its metadata among the logs, unless told otherwise.
         Optional.ofNullable(settings.get(DIRECTORIES))
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));
@@ -129,8 +143,9 @@ public record KafkaServerFile(
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(origin + ": " + wrong.getMessage());
         }
+        notes.addAll(sasl.notes());
         notes.addAll(rest.notes());
-        return new KafkaServerFile(settings, notes, origin, Set.of());
+        return new KafkaServerFile(settings, notes, sasl.unkept(), origin, Set.of());
     }
 
     /** Without quotes and comments. Paths keep them, as the loader decides by the disk what they mean. */
@@ -139,7 +154,7 @@ public record KafkaServerFile(
         written.forEach((name, text) -> {
             String key =
                     KafkaSettings.find(name, text).map(KafkaSettings.Row::key).orElse(name);
-            String plain = ConfigLoader.isPath(key) ? text : WrittenValue.plain(text);
+            String plain = ConfigLoader.isPath(key) || JaasEntry.isSetting(name) ? text : WrittenValue.plain(text);
             // The value of any other key may be a password.
             if (!plain.equals(text) && (ConfigKeys.ALL.containsKey(key) || KafkaAddresses.SETTINGS.contains(name))) {
                 notes.add(name + " from " + origin + " is read as " + plain);

@@ -118,6 +118,13 @@ final class KafkaSettings {
                     "it is a topic's setting; log.remote.storage.enable=true gives it to new topics",
                     Set.of("false"),
                     RemoteSettingTable.REMOTE_STORAGE.topicKey()),
+            missing(
+                    "sasl.kerberos.keytab turns on Kerberos, \"lograft security user import\" takes the users of a JAAS"
+                            + " entry, and sasl.plaintext.listeners allows SASL without TLS; see docs/operations/sasl.md",
+                    Set.of(),
+                    "sasl.enabled.mechanisms",
+                    "sasl.jaas.config",
+                    "sasl.kerberos.*"),
             missing(NO_SECURITY, Set.of("plaintext"), "security.inter.broker.protocol"),
             missing(NO_SECURITY, Set.of("true"), "allow.everyone.if.no.acl.found"),
             missing(

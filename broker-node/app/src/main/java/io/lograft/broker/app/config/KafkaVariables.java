@@ -28,9 +28,10 @@ import java.util.regex.Pattern;
  * the same rules when it withdraws the image's defaults.
  *
  * @param settings by the keys here
- * @param namesListeners the variables say where to listen, which they can only do in plaintext
+ * @param namesListeners the variables say where to listen, and so may open listeners without security
  */
-record KafkaVariables(SortedMap<String, String> settings, List<String> notes, boolean namesListeners) {
+record KafkaVariables(
+        SortedMap<String, String> settings, List<String> notes, List<UnkeptLine> unkept, boolean namesListeners) {
     static final String ORIGIN = "the KAFKA_ variables";
 
     private static final Pattern PREFIX = Pattern.compile("^KAFKA_(CFG_)?");
@@ -61,7 +62,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
         Map<String, String> kafka = brokerSettings(environment);
         String enabled = own.getOrDefault(OperationsSettingTable.READS_KAFKA_VARIABLES.key(), "");
         if (kafka.isEmpty() || enabled.equalsIgnoreCase("false")) {
-            return new KafkaVariables(new TreeMap<>(), List.of(), false);
+            return new KafkaVariables(new TreeMap<>(), List.of(), List.of(), false);
         }
         List<String> directories = directories(environment, own, machine);
         boolean hasData = directories.stream().anyMatch(logs -> machine.exists(logs + "/meta.properties"));
@@ -72,16 +73,19 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
                     + (hasFile ? "a file of its own" : "the data of a version that ignored them") + ": "
                     + String.join(", ", kafka.keySet()) + ". To use them, set "
                     + OperationsSettingTable.READS_KAFKA_VARIABLES.key() + "=true";
-            return new KafkaVariables(new TreeMap<>(), List.of(note), false);
+            return new KafkaVariables(new TreeMap<>(), List.of(note), List.of(), false);
         }
         boolean setsAddresses = KafkaAddresses.KEYS.stream().noneMatch(own::containsKey)
                 && OF_A_BROKER.stream().anyMatch(kafka::containsKey);
+        // Without these, a listener with Kerberos would give its clients other names than Kafka does.
+        Set<String> ofListeners =
+                setsAddresses && new ListenerProtocols(kafka).hasSasl() ? KafkaSasl.KERBEROS_NAMES : Set.of();
         List<String> ignored = kafka.keySet().stream()
                 .filter(name -> KafkaAddresses.SETTINGS.contains(name)
                         ? !setsAddresses
                         : isSetIn(own, keyOf(name))
                                 || isTopicKey(name)
-                                || isAboutSecurity(name)
+                                || (isAboutSecurity(name) && !ofListeners.contains(name))
                                 // Data must not be left behind because a variable names another directory.
                                 || (hasData && ConfigLoader.isPath(keyOf(name))))
                 .toList();
@@ -102,7 +106,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
                     + " about a client, a topic or security: " + String.join(", ", ignored));
         }
         if (kafka.isEmpty()) {
-            return new KafkaVariables(new TreeMap<>(), notes, false);
+            return new KafkaVariables(new TreeMap<>(), notes, List.of(), false);
         }
         notes.add("read from " + ORIGIN + ": " + String.join(", ", kafka.keySet()));
         boolean namesListeners = kafka.containsKey(LISTENERS) || kafka.containsKey(ADVERTISED);
@@ -118,7 +122,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
         settings.keySet()
                 .removeIf(key -> own.containsKey(key) || (!setsAddresses && KafkaAddresses.KEYS.contains(key)));
         notes.addAll(translated.notes());
-        return new KafkaVariables(settings, notes, namesListeners);
+        return new KafkaVariables(settings, notes, translated.unkept(), namesListeners);
     }
 
     /** By Kafka's keys. Of two variables for one key, Bitnami's with {@code CFG_} counts. */
@@ -163,7 +167,7 @@ record KafkaVariables(SortedMap<String, String> settings, List<String> notes, bo
         return own.containsKey(key) || own.containsKey(key.replaceFirst("\\.ms$", ".hours"));
     }
 
-    /** Only Lograft's own sources decide who has access. */
+    /** Only Lograft's own sources decide who has access, and how. */
     private static boolean isAboutSecurity(String name) {
         Setting<?> setting = ConfigKeys.ALL.get(name);
         return setting != null && setting.section() == SettingSection.SECURITY;

@@ -24,4 +24,5 @@ public record SecurityConfig(
         Set<String> superUsers,
         SubjectNames subjectNames,
         Optional<Path> auditFile,
-        Optional<Tokens.Settings> tokens) {}
+        Optional<Tokens.Settings> tokens,
+        SaslConfig sasl) {}

@@ -32,7 +32,8 @@ final class SecurityKeys {
     private SecurityKeys() {}
 
     /** Builds the configuration from all these keys. */
-    static SecurityConfig read(ConfigValues settings, boolean isPlaintextMeant) throws ConfigException {
+    static SecurityConfig read(ConfigValues settings, KafkaConfig kafka, boolean isPlaintextMeant)
+            throws ConfigException {
         Optional<Path> directory = settings.optional(DIRECTORY);
         Optional<SecurityMode> configured = settings.optional(MODE);
         SecurityMode mode = configured.orElse(directory.isPresent() ? SecurityMode.REQUIRED : SecurityMode.OPEN);
@@ -48,7 +49,8 @@ final class SecurityKeys {
                 settings.value(SUPER_USERS),
                 settings.optional(PRINCIPAL_RULES).orElse(SubjectNames.WHOLE_SUBJECT),
                 settings.optional(AUDIT_FILE),
-                tokens(settings));
+                tokens(settings),
+                SaslKeys.read(settings, mode, kafka));
     }
 
     private static Optional<Tokens.Settings> tokens(ConfigValues settings) throws ConfigException {

@@ -55,7 +55,8 @@ public record OpenListeners(BrokerConfig config) {
             config.storage().directories().forEach(directory -> mark(directory, mayReadVariables));
         }
         if (security.mode() == SecurityMode.REQUIRED) {
-            LOG.info("clients need TLS, an identity and ACLs");
+            boolean needsTls = security.sasl().plaintext().listeners().isEmpty();
+            LOG.info("clients need {}an identity and ACLs", needsTls ? "TLS, " : "");
         } else if (beyondLoopback().isEmpty()) {
             LOG.info(OPEN, config.network().grpc());
         } else {

@@ -76,6 +76,7 @@ public final class NodeSecurity implements AutoCloseable {
     private final Workers tokenWorker;
     private final Workers fileWorker;
     private final Logins logins;
+    private final NodeSasl sasl;
     private final Optional<BrokerTls> tls;
     private final GrpcTransport transport;
     private final Visitors visitors;
@@ -118,6 +119,7 @@ public final class NodeSecurity implements AutoCloseable {
                 tokenWorker,
                 CompletableFuture.delayedExecutor(
                         connections.failedSignInDelay().toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+        sasl = new NodeSasl(config, logins, passwordWorker);
         tls = certificates.isPresent() ? Optional.of(new BrokerTls(certificates.get(), logins)) : Optional.empty();
         Doors doors = new Doors(
                 connections,
@@ -160,12 +162,13 @@ public final class NodeSecurity implements AutoCloseable {
                 () -> certificates
                         .map(own -> (own.expiry().toEpochMilli() - Clock.SYSTEM.wallMs()) / 1_000.0)
                         .orElse(Double.POSITIVE_INFINITY));
-        loop.execute(this::look);
-        loop.scheduleEvery(LOOK_MS, this::look);
+        loop.execute(() -> look(metrics));
+        loop.scheduleEvery(LOOK_MS, () -> look(metrics));
     }
 
-    private void look() {
+    private void look(BrokerMetrics metrics) {
         gatekeeper.tidy();
+        sasl.look(metrics, fileWorker);
         certificates.ifPresent(own -> fileWorker.execute(own::look));
         if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldAsk()) {
             survey.askEach()
@@ -219,7 +222,7 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     public KafkaService.Security forKafka(CommandSubmitter controller) {
-        return new KafkaService.Security(logins, tls, new AccessChanges(controller));
+        return new KafkaService.Security(sasl.mechanisms(), tls, new AccessChanges(controller));
     }
 
     /** With which the SDK calls as this broker. */
@@ -269,6 +272,7 @@ public final class NodeSecurity implements AutoCloseable {
     public String note() {
         return Stream.of(
                         certificates.map(BrokerCertificates::note).orElse(""),
+                        sasl.note(),
                         mode == SecurityMode.OPTIONAL ? "security.mode=optional keeps the whole cluster open" : "")
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
@@ -285,6 +289,7 @@ public final class NodeSecurity implements AutoCloseable {
                         .flatMap(BrokerCertificates::upgradeObstacle)
                         .orElse(""))
                 .addAllAnonymousHosts(gatekeeper.anonymousHosts())
+                .addAllPlaintextClients(sasl.plaintextClients())
                 .build();
     }
 

@@ -1,6 +1,5 @@
 package io.lograft.broker.access.login;
 
-import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.model.ErrorCode;
 import java.util.HashMap;
@@ -12,23 +11,25 @@ import java.util.function.Supplier;
 /**
  * The queue in front of a slow check. One host cannot fill it, and calls that show the same share a place. Safe for use
  * by several threads.
+ *
+ * @param <T> the outcome of a check
  */
-final class Desk {
+final class Desk<T> {
     static final int OF_HOST_MAX = 32;
 
     private static final int WAITING_MAX = 256;
 
-    private record Waiting(String host, CompletableFuture<Identity> outcome) {}
+    private record Waiting<T>(String host, CompletableFuture<T> outcome) {}
 
     private final Executor worker;
-    private final Map<String, Waiting> waiting = new HashMap<>();
+    private final Map<String, Waiting<T>> waiting = new HashMap<>();
 
     Desk(Executor worker) {
         this.worker = worker;
     }
 
     /** Throws {@link RefusedException} with BUSY where there is no place. */
-    synchronized CompletableFuture<Identity> check(String key, String host, Supplier<Identity> slowly) {
+    synchronized CompletableFuture<T> check(String key, String host, Supplier<T> slowly) {
         waiting.values().removeIf(each -> each.outcome().isDone());
         if (!waiting.containsKey(key)) {
             if (waiting.size() >= WAITING_MAX
@@ -38,7 +39,7 @@ final class Desk {
                             >= OF_HOST_MAX) {
                 throw new RefusedException(ErrorCode.BUSY, "too many sign-ins are waiting at this broker");
             }
-            waiting.put(key, new Waiting(host, CompletableFuture.supplyAsync(slowly, worker)));
+            waiting.put(key, new Waiting<>(host, CompletableFuture.supplyAsync(slowly, worker)));
         }
         return waiting.get(key).outcome();
     }

@@ -36,8 +36,8 @@ public final class Logins {
 
     private final Gatekeeper gatekeeper;
     private final Optional<Tokens> tokens;
-    private final Desk forPasswords;
-    private final Desk forTokens;
+    private final Desk<Identity> forPasswords;
+    private final Desk<Identity> forTokens;
     private final Executor afterFailure;
     private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
     /** By a keyed hash, so that the heap keeps no password. */
@@ -62,8 +62,8 @@ public final class Logins {
         this.afterFailure = afterFailure;
         this.gatekeeper = gatekeeper;
         this.tokens = tokens;
-        this.forPasswords = new Desk(passwordWorker);
-        this.forTokens = new Desk(tokenWorker);
+        this.forPasswords = new Desk<>(passwordWorker);
+        this.forTokens = new Desk<>(tokenWorker);
     }
 
     /** A text that cannot be guessed. */
@@ -192,7 +192,8 @@ public final class Logins {
                 .orElse(decoy);
     }
 
-    private CompletableFuture<Identity> check(Desk desk, String shown, String host, Supplier<Identity> slowly) {
+    private CompletableFuture<Identity> check(
+            Desk<Identity> desk, String shown, String host, Supplier<Identity> slowly) {
         String key = HexFormat.of().formatHex(Scram.SHA_256.hmac(secret, shown));
         Optional<Identity> known = remembered(key, host);
         if (known.isPresent()) {

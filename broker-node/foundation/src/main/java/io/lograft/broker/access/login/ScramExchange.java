@@ -32,7 +32,8 @@ final class ScramExchange implements SaslExchange {
     }
 
     @Override
-    public CompletableFuture<Step> next(String message) {
+    public CompletableFuture<Step> next(byte[] bytes) {
+        String message = new String(bytes, StandardCharsets.UTF_8);
         return CompletableFuture.completedFuture(challenge == null ? challenge(message) : verify(message));
     }
 
@@ -43,7 +44,7 @@ final class ScramExchange implements SaslExchange {
         }
         password = passwords.apply(user());
         challenge = "r=" + first.group("nonce") + ownNonce + ",s=" + password.salt() + ",i=" + password.iterations();
-        return new Step(challenge, Optional.empty());
+        return Step.ofText(challenge, Optional.empty());
     }
 
     private Step verify(String message) {
@@ -60,7 +61,7 @@ final class ScramExchange implements SaslExchange {
         if (!password.isProvedBy(Logins.base64(last.group("proof")), messages)) {
             throw Logins.wrong(user());
         }
-        return new Step(
+        return Step.ofText(
                 "v=" + Base64.getEncoder().encodeToString(password.signature(messages)),
                 Optional.of(Identity.of(password, host)));
     }

@@ -1,2 +1,2 @@
-/** Authenticates clients by certificate, password or token. */
+/** Authenticates clients by certificate, password, token or Kerberos ticket. */
 package io.lograft.broker.access.login;

@@ -10,6 +10,7 @@ import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.RefusedException;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ class LoginsTest {
     @Test
     void scramProvesBothSides() {
         assertThat(exchange(NONCE, FIRST, LAST))
-                .isEqualTo(new SaslExchange.Step(
+                .isEqualTo(SaslExchange.Step.ofText(
                         "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=", Optional.of(Identity.of(PENCIL, "host"))));
     }
 
@@ -118,8 +119,9 @@ class LoginsTest {
 
     private static SaslExchange.Step exchange(String nonce, String first, String last) {
         ScramExchange exchange = new ScramExchange(user -> PENCIL, nonce, "host");
-        assertThat(exchange.next(first).join().identity()).isEmpty();
-        return exchange.next(last).join();
+        assertThat(exchange.next(first.getBytes(StandardCharsets.UTF_8)).join().identity())
+                .isEmpty();
+        return exchange.next(last.getBytes(StandardCharsets.UTF_8)).join();
     }
 
     private static StoredPassword stored(String password) {

@@ -87,14 +87,15 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        InetSocketAddress origin = proxiedAddresses.originOf(
-                (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+        InetSocketAddress remote = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        InetSocketAddress local = (InetSocketAddress) connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+        InetSocketAddress origin = proxiedAddresses.originOf(remote, local);
+        Optional<Identity> bySasl = proxiedAddresses.userOf(remote, local);
         String host = origin.getAddress().getHostAddress();
         ConnectionMeters meters = new ConnectionMeters(gatekeeper.clients(), ClientKey.GRPC, host, origin.getPort());
         SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         Lazy<Identity> certified = new Lazy<>(() -> session == null
-                ? Identity.anonymous(host)
+                ? bySasl.orElseGet(() -> Identity.anonymous(host))
                 : certificates.orElseThrow().identify(session, host));
         return connection.toBuilder()
                 .set(PEER, new Peer(host, session != null, certified, meters))

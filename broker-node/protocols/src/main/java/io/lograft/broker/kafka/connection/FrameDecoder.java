@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 /**
@@ -31,6 +32,7 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private final FrameMemory.Frames memory;
     private final IntSupplier frameBytesMax;
+    private final BooleanSupplier takesBareMessages;
     private final Runnable granted = this::resumeOnLoop;
     /** Bytes that came behind a size while there was no memory for its frame, or while muted. */
     private ByteBuf held;
@@ -46,7 +48,9 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private ChannelHandlerContext context;
     private Future<?> progressCheck;
 
-    FrameDecoder(FrameMemory.Frames memory, IntSupplier frameBytesMax) {
+    /** Bare messages are those of SASL without a header. They may be shorter than any request, and even empty. */
+    FrameDecoder(FrameMemory.Frames memory, IntSupplier frameBytesMax, BooleanSupplier takesBareMessages) {
+        this.takesBareMessages = takesBareMessages;
         this.memory = memory;
         this.frameBytesMax = frameBytesMax;
     }
@@ -150,12 +154,12 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (sizeBytesRead < SIZE_BYTES) {
             return false;
         }
-        if (size < FRAME_BYTES_MIN || size > frameBytesMax.getAsInt()) {
+        if (size < (takesBareMessages.getAsBoolean() ? 0 : FRAME_BYTES_MIN) || size > frameBytesMax.getAsInt()) {
             isClosed = true;
             context.fireExceptionCaught(new UnreadableRequestException(describe(size, frameBytesMax.getAsInt())));
             return false;
         }
-        if (!memory.take(size, granted)) {
+        if (size > 0 && !memory.take(size, granted)) {
             held = input;
             readOrNot();
             return false;

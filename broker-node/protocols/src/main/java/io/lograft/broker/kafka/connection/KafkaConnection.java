@@ -83,6 +83,12 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         context = added;
     }
 
+    /** A connection that is carried to the gRPC port is counted there. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext removed) {
+        signIn.meters().close();
+    }
+
     @Override
     public int listener() {
         return listener;
@@ -155,9 +161,13 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     public void channelRead(ChannelHandlerContext reading, Object frame) {
         ByteBuffer bytes = (ByteBuffer) frame;
         int frameBytes = bytes.remaining();
-        if (signIn.takesBareMessages()) {
-            memory.release(frameBytes);
-            signIn.authenticate(bytes);
+        if (signIn.isBareMessage(bytes)) {
+            if (frameBytes > 0) {
+                memory.release(frameBytes);
+            }
+            // The last message of Kerberos has no answer, so the client's first request follows it at once.
+            decoder.mute(true);
+            signIn.authenticate(bytes).thenRunAsync(() -> decoder.mute(false), reading.executor());
             return;
         }
         try {

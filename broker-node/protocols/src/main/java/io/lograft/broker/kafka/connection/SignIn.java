@@ -5,9 +5,12 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Gatekeeper;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.login.Kerberos;
 import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.access.login.SaslExchange;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.transport.GrpcDetour;
 import io.lograft.broker.transport.Seat;
 import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
@@ -16,11 +19,11 @@ import io.lograft.broker.usage.RequestMeters;
 import io.lograft.model.Failure;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,10 +34,11 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The identity of one connection's client: the owner of its certificate, or its SASL user. So one port serves what
- * Kafka has PLAINTEXT, SSL and SASL_SSL for. Owned by: the connection's network loop.
+ * Kafka has PLAINTEXT, SSL, SASL_PLAINTEXT and SASL_SSL for. Owned by: the connection's network loop.
  */
 public final class SignIn {
     /** The requests that a client needs in order to sign in. */
@@ -42,9 +46,12 @@ public final class SignIn {
             Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
     private static final String PROTOCOL = "kafka";
+    private static final Failure AFTER_FAILURE = Failure.unauthenticated("a request after a failed sign-in");
 
+    /** Tokens and tickets that name many groups are long. Those of Active Directory reach 48,000 bytes. */
     private static final int TOKEN_BYTES_MAX = 64 << 10;
 
+    private final Mechanisms mechanisms;
     private final Logins logins;
     private final Gatekeeper gatekeeper;
     private final Channel connection;
@@ -52,17 +59,21 @@ public final class SignIn {
     private final ConnectionMeters meters;
     private Identity identity;
     private Tenant tenant;
-    private boolean isEncrypted;
+    private Mechanisms.Way way;
     private boolean hasUsedSasl;
     private boolean hasFailed;
     private boolean isSeated;
     private boolean takesToken;
     private boolean takesBareMessages;
+    private boolean hasChosenMechanism;
     /** Null while none is under way, and while a message of it is checked. */
     private SaslExchange exchange;
 
-    SignIn(Logins logins, Channel connection) {
-        this.logins = logins;
+    /** The listeners are numbered from 0. */
+    SignIn(Mechanisms mechanisms, int listener, Channel connection) {
+        this.mechanisms = mechanisms;
+        this.logins = mechanisms.logins();
+        this.way = new Mechanisms.Way(listener, false);
         this.gatekeeper = logins.gatekeeper();
         this.connection = connection;
         this.host = connection.remoteAddress() instanceof InetSocketAddress internet
@@ -114,12 +125,12 @@ public final class SignIn {
 
     /** Of a request until then: small ones take nothing of the memory that others wait for. */
     int messageBytesMax() {
-        return takesToken ? TOKEN_BYTES_MAX : FrameMemory.SMALL_BYTES_MAX;
+        return takesToken || mayGetBareTicket() ? TOKEN_BYTES_MAX : FrameMemory.SMALL_BYTES_MAX;
     }
 
     /** The handshake of TLS is done. */
     void encrypted(Function<String, Identity> certified) {
-        isEncrypted = true;
+        way = new Mechanisms.Way(way.listener(), true);
         try {
             identify(certified.apply(host));
             if (!identity.isAnonymous() && gatekeeper.refusalOf(identity).isEmpty()) {
@@ -145,9 +156,7 @@ public final class SignIn {
 
     /** False where the client is not served, which ends the connection: Kafka's protocol has no answer for that. */
     public boolean admits() {
-        Optional<Failure> refusal = hasFailed
-                ? Optional.of(Failure.unauthenticated("a request after a failed sign-in"))
-                : gatekeeper.refusalOf(identity);
+        Optional<Failure> refusal = hasFailed ? Optional.of(AFTER_FAILURE) : gatekeeper.refusalOf(identity);
         refusal.ifPresent(this::shutOut);
         return refusal.isEmpty();
     }
@@ -171,23 +180,26 @@ public final class SignIn {
 
     public void handshake(Call call) {
         SaslHandshakeRequestData request = call.request();
-        Map<String, SaslExchange> offered = isEncrypted && !hasFailed ? SaslExchange.offered(logins, host) : Map.of();
-        exchange = offered.get(request.mechanism());
-        takesBareMessages = exchange != null && call.version() == 0;
-        takesToken = exchange != null && request.mechanism().equals(SaslExchange.OAUTHBEARER);
-        if (exchange == null) {
+        String mechanism = request.mechanism();
+        List<String> offered = hasFailed ? List.of() : mechanisms.offered(way);
+        boolean isOffered = offered.contains(mechanism);
+        if (isOffered) {
+            begin(mechanism);
+        } else {
+            exchange = null;
             call.over().thenRun(connection::close);
-            logins.failed(
-                    PROTOCOL,
-                    host,
-                    Failure.unauthenticated(
-                            isEncrypted
-                                    ? "the mechanism " + request.mechanism() + " is not served"
-                                    : "SASL is served over TLS only: SASL_SSL"));
+            logins.failed(PROTOCOL, host, hasFailed ? AFTER_FAILURE : mechanisms.refuse(mechanism, way, host));
         }
+        takesBareMessages = isOffered && call.version() == 0;
         call.answer(new SaslHandshakeResponseData()
-                .setMechanisms(List.copyOf(offered.keySet()))
-                .setErrorCode((exchange == null ? Errors.UNSUPPORTED_SASL_MECHANISM : Errors.NONE).code()));
+                .setMechanisms(offered)
+                .setErrorCode((isOffered ? Errors.NONE : Errors.UNSUPPORTED_SASL_MECHANISM).code()));
+    }
+
+    private void begin(String mechanism) {
+        exchange = mechanisms.begin(mechanism, host);
+        hasChosenMechanism = true;
+        takesToken = mechanism.equals(Mechanisms.OAUTHBEARER) || mechanism.equals(Mechanisms.GSSAPI);
     }
 
     public void authenticate(Call call) {
@@ -198,7 +210,8 @@ public final class SignIn {
                 long lifeMs = identity.expiresMs() == Identity.NEVER
                         ? 0
                         : Math.max(1, identity.expiresMs() - gatekeeper.clock().wallMs());
-                call.answer(response.setAuthBytes(answer).setSessionLifetimeMs(lifeMs));
+                call.answer(response.setAuthBytes(answer.map(Utils::toArray).orElseGet(() -> new byte[0]))
+                        .setSessionLifetimeMs(lifeMs));
                 return;
             }
             Failure refusal = RefusedException.in(failure);
@@ -218,30 +231,47 @@ public final class SignIn {
         return takesBareMessages;
     }
 
-    public void authenticate(ByteBuffer frame) {
-        byte[] message = new byte[frame.remaining()];
-        frame.get(message);
-        step(message).whenComplete((answer, failure) -> {
+    /** Some releases of Sarama and franz-go send a Kerberos ticket as such a frame, without any handshake. */
+    private boolean mayGetBareTicket() {
+        return !hasChosenMechanism && !hasFailed && mechanisms.isOffered(Mechanisms.GSSAPI, way);
+    }
+
+    /** True for a frame that is a message of SASL, and not a request. */
+    boolean isBareMessage(ByteBuffer frame) {
+        return takesBareMessages || (Kerberos.beginsTicket(frame) && mayGetBareTicket());
+    }
+
+    /** Completes on the connection's loop, once the message is answered or the connection is closed. */
+    CompletableFuture<Void> authenticate(ByteBuffer frame) {
+        if (!takesBareMessages) {
+            begin(Mechanisms.GSSAPI);
+            takesBareMessages = true;
+        }
+        return step(Utils.toArray(frame)).handle((answer, failure) -> {
             if (failure == null) {
-                connection.writeAndFlush(
-                        Unpooled.buffer().writeInt(answer.length).writeBytes(answer));
+                answer.ifPresent(bytes -> connection.writeAndFlush(
+                        Unpooled.buffer().writeInt(bytes.remaining()).writeBytes(bytes)));
             } else {
                 connection.close();
             }
+            return null;
         });
     }
 
-    private CompletableFuture<byte[]> step(byte[] message) {
+    private CompletableFuture<Optional<ByteBuffer>> step(byte[] message) {
         Optional<SaslExchange> current = Optional.ofNullable(exchange);
         exchange = null;
-        return logins.slowToFail(CompletableFuture.completedFuture(new String(message, StandardCharsets.UTF_8))
-                        .thenCompose(text -> current.orElseThrow(
+        return logins.slowToFail(CompletableFuture.completedFuture(message)
+                        .thenCompose(bytes -> current.orElseThrow(
                                         () -> RefusedException.unauthenticated("a SASL message arrived out of order"))
-                                .next(text)))
+                                .next(bytes)))
                 .thenApplyAsync(
                         step -> {
-                            step.identity().ifPresentOrElse(this::become, () -> exchange = current.orElseThrow());
-                            return step.answer().getBytes(StandardCharsets.UTF_8);
+                            step.identity()
+                                    .ifPresentOrElse(
+                                            proven -> become(proven, current.orElseThrow()),
+                                            () -> exchange = current.orElseThrow());
+                            return step.answer();
                         },
                         connection.eventLoop())
                 .whenCompleteAsync(
@@ -254,15 +284,34 @@ public final class SignIn {
                         connection.eventLoop());
     }
 
-    private void become(Identity proven) {
+    private void become(Identity proven, SaslExchange completed) {
         if (hasUsedSasl && !proven.name().equals(identity.name())) {
             throw RefusedException.unauthenticated("a connection cannot change its user");
         }
-        gatekeeper.refusalOf(proven).ifPresent(RefusedException::raise);
-        gatekeeper.audit().write(Audit.Event.LOGIN, proven, "protocol", PROTOCOL);
+        gatekeeper.refusalOf(proven).or(() -> mechanisms.refusalOf(proven, way)).ifPresent(RefusedException::raise);
+        List<String> details = new ArrayList<>(List.of("protocol", PROTOCOL));
+        details.addAll(completed.details());
+        if (!way.isEncrypted()) {
+            details.addAll(List.of("tls", "false"));
+        }
+        gatekeeper.audit().write(Audit.Event.LOGIN, proven, details.toArray(String[]::new));
         identify(proven);
-        hasUsedSasl = true;
         takesBareMessages = false;
-        takeSeat();
+        if (takeSeat() && !hasUsedSasl) {
+            afterFirstSignIn();
+        }
+        hasUsedSasl = true;
+    }
+
+    private void afterFirstSignIn() {
+        if (!way.isEncrypted()) {
+            Runnable leave = mechanisms.plaintextUsers().enter(identity);
+            connection.closeFuture().addListener(closed -> leave.run());
+        }
+        ChannelHandlerContext frames = connection.pipeline().context(FrameDecoder.class);
+        if (frames != null) {
+            GrpcDetour.after(connection, identity)
+                    .ifPresent(detour -> connection.pipeline().addBefore(frames.name(), null, detour));
+        }
     }
 }

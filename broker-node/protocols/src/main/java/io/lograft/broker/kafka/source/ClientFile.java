@@ -2,6 +2,7 @@ package io.lograft.broker.kafka.source;
 
 import io.lograft.broker.mirror.MirrorException;
 import io.lograft.metadata.command.Mirror;
+import io.lograft.metadata.setting.SecuritySettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.SettingsText;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.SaslConfigs;
 
 /** Turns the client file of Java, librdkafka, kcat or MirrorMaker into the settings of Kafka's Java client. Pure. */
 public final class ClientFile {
@@ -21,6 +23,9 @@ public final class ClientFile {
     static final String MECHANISM = "sasl.mechanism";
     static final String JAAS = "sasl.jaas.config";
     static final String TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
+
+    /** librdkafka has the same key as a broker. */
+    private static final String KEYTAB = SecuritySettingTable.KERBEROS_KEYTAB.key();
 
     private static final String CONSUMER = "consumer.";
     private static final String HANDLER = "sasl.login.callback.handler.class";
@@ -138,6 +143,8 @@ public final class ClientFile {
         }
         if (mechanism.equals("OAUTHBEARER")) {
             addOauth(settings);
+        } else if (jaas.isEmpty() && mechanism.matches("|GSSAPI") && settings.containsKey(KEYTAB)) {
+            addKerberos(source, settings);
         } else if (jaas.isEmpty() && mechanism.matches("PLAIN|SCRAM-.*") && settings.containsKey("sasl.username")) {
             if (!settings.containsKey("sasl.password")) {
                 throw refusal(source, "it has sasl.username, but no sasl.password");
@@ -148,6 +155,20 @@ public final class ClientFile {
                             + option("username", settings.get("sasl.username"))
                             + option("password", settings.get("sasl.password")) + ";");
         }
+    }
+
+    /** librdkafka runs kinit with these keys. Java's client gets and renews its ticket by itself. */
+    private static void addKerberos(Mirror.Source source, Map<String, String> settings) {
+        if (!settings.containsKey("sasl.kerberos.principal")) {
+            throw refusal(source, "it has sasl.kerberos.keytab, but no sasl.kerberos.principal");
+        }
+        settings.remove("sasl.kerberos.kinit.cmd");
+        settings.putIfAbsent(SaslConfigs.SASL_KERBEROS_SERVICE_NAME, "kafka");
+        settings.put(
+                JAAS,
+                "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true doNotPrompt=true"
+                        + option("keyTab", settings.get(KEYTAB))
+                        + option("principal", settings.get("sasl.kerberos.principal")) + ";");
     }
 
     private static void addOauth(Map<String, String> settings) {

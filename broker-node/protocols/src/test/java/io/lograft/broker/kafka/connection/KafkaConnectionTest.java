@@ -8,6 +8,7 @@ import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.Logins;
+import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.metadata.image.ClusterImage;
 import io.netty.buffer.ByteBuf;
@@ -52,7 +53,7 @@ final class KafkaConnectionTest {
 
     private EmbeddedChannel connect(String user) {
         FrameMemory.Frames frames = framesOf(user);
-        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, anybody()));
     }
 
@@ -303,12 +304,13 @@ final class KafkaConnectionTest {
 
     private EmbeddedChannel connectWithPlenty() {
         FrameMemory.Frames plenty = new FrameMemory(1 << 30).open(() -> new Tenant("anybody"));
-        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20);
+        FrameDecoder decoder = new FrameDecoder(plenty, () -> 1 << 20, () -> false);
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, plenty, decoder, 0, anybody()));
     }
 
     private static SignIn anybody() {
-        return new SignIn(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty), new EmbeddedChannel());
+        return new SignIn(
+                new Mechanisms(TestAccess.logins(SecurityMode.OPEN, ClusterImage::empty)), 0, new EmbeddedChannel());
     }
 
     @Test
@@ -318,10 +320,13 @@ final class KafkaConnectionTest {
         access.put(new BlockedUser("somebody"));
         EmbeddedChannel channel = new EmbeddedChannel();
         SignIn signIn = new SignIn(
-                new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run, delayed::add), channel);
+                new Mechanisms(
+                        new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run, delayed::add)),
+                0,
+                channel);
         signIn.encrypted(Identity::anonymous);
         FrameMemory.Frames frames = framesOf("anybody");
-        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
         channel.pipeline().addLast(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn));
         channel.writeInbound(
                 request(ApiKeys.SASL_HANDSHAKE, 1, 1, new SaslHandshakeRequestData().setMechanism("PLAIN")));
@@ -372,9 +377,11 @@ final class KafkaConnectionTest {
         access.put(new Quota(new Quota.Owner("", "test"), Quota.Kind.PRODUCER_BYTE_RATE, 100));
         access.caller("any", "test").charge(Quota.Kind.PRODUCER_BYTE_RATE, 1_000);
         FrameMemory.Frames frames = framesOf("anybody");
-        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX);
+        FrameDecoder decoder = new FrameDecoder(frames, () -> FRAME_BYTES_MAX, () -> false);
         SignIn signIn = new SignIn(
-                new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run), new EmbeddedChannel());
+                new Mechanisms(new Logins(access.gatekeeper, Optional.empty(), Runnable::run, Runnable::run)),
+                0,
+                new EmbeddedChannel());
         return new EmbeddedChannel(decoder, new KafkaConnection(begun::add, frames, decoder, 0, signIn));
     }
 }

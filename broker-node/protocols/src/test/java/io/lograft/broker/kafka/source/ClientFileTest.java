@@ -149,6 +149,17 @@ final class ClientFileTest {
         assertThat(logins).containsOnly("Basic YW5uOnNlY3JldA==");
     }
 
+    @Test
+    void theKeytabOfLibrdkafkaBecomesAJaasEntry() {
+        assertThat(parse(SASL + "sasl.kerberos.keytab=mirror.keytab~sasl.kerberos.principal=mirror@SHOP"))
+                .containsEntry("sasl.kerberos.service.name", "kafka")
+                .extractingByKey(ClientFile.JAAS)
+                .asString()
+                .contains("Krb5LoginModule required", " keyTab=\"mirror.keytab\" principal=\"mirror@SHOP\";");
+        assertThatThrownBy(() -> parse(SASL + "sasl.mechanisms=GSSAPI~sasl.kerberos.keytab=mirror.keytab"))
+                .hasMessageContaining("no sasl.kerberos.principal");
+    }
+
     private static String base64(String text) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }

@@ -1,0 +1,83 @@
+package io.lograft.broker.app.config;
+
+import io.lograft.access.Scram;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.Mechanisms;
+import io.lograft.broker.access.login.PlaintextSasl;
+import io.lograft.broker.kafka.security.KerberosRules;
+import io.lograft.metadata.setting.SecuritySettingTable;
+import io.lograft.metadata.setting.Setting;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Reads the settings of SASL without TLS, and of Kerberos. */
+final class SaslKeys {
+    static final Setting<List<String>> LISTENERS = SecuritySettingTable.PLAINTEXT_LISTENERS.readAs(SaslKeys::words);
+    static final Setting<Set<String>> MECHANISMS =
+            SecuritySettingTable.PLAINTEXT_MECHANISMS.readAs(SaslKeys::mechanisms);
+    static final Setting<Path> KEYTAB = SecuritySettingTable.KERBEROS_KEYTAB.readAs(Path::of);
+    static final Setting<KerberosRules> RULES = SecuritySettingTable.KERBEROS_RULES.readAs(KerberosRules::parse);
+
+    private SaslKeys() {}
+
+    static SaslConfig read(ConfigValues settings, SecurityMode mode, KafkaConfig kafka) throws ConfigException {
+        for (Setting<?> key : List.of(LISTENERS, KEYTAB)) {
+            settings.require(
+                    mode != SecurityMode.OPEN || settings.optional(key).isEmpty(),
+                    key,
+                    "only with a security.dir from \"lograft security init\", as an open broker has no users");
+        }
+        Set<Integer> listeners = new HashSet<>();
+        for (String word : settings.optional(LISTENERS).orElse(List.of())) {
+            List<Integer> named = IntStream.range(0, kafka.listeners().size())
+                    .filter(number -> namesOf(kafka, number).contains(word))
+                    .boxed()
+                    .toList();
+            settings.require(!named.isEmpty(), LISTENERS, "names or ports of the kafka:// listeners: " + all(kafka));
+            listeners.addAll(named);
+        }
+        return new SaslConfig(
+                new PlaintextSasl(listeners, settings.value(MECHANISMS)),
+                settings.optional(KEYTAB),
+                settings.value(SecuritySettingTable.KERBEROS_SERVICE),
+                settings.value(RULES));
+    }
+
+    private static List<String> namesOf(KafkaConfig kafka, int number) {
+        String port = Integer.toString(kafka.listeners().get(number).address().port());
+        return kafka.names().isEmpty() ? List.of(port) : List.of(kafka.names().get(number), port);
+    }
+
+    private static String all(KafkaConfig kafka) {
+        return String.join(
+                ", ",
+                IntStream.range(0, kafka.listeners().size())
+                        .mapToObj(number -> String.join(" or ", namesOf(kafka, number)))
+                        .toList());
+    }
+
+    /** The parts between commas, in capitals. */
+    static List<String> words(String text) {
+        return List.of(text.strip().toUpperCase(Locale.ROOT).split("\\s*,\\s*"));
+    }
+
+    static boolean isMechanism(String word) {
+        return word.equals(Mechanisms.GSSAPI)
+                || Mechanisms.sendsSecret(word)
+                || Stream.of(Scram.values()).anyMatch(scram -> scram.mechanism().equals(word));
+    }
+
+    private static Set<String> mechanisms(String text) {
+        for (String word : words(text)) {
+            if (!isMechanism(word)) {
+                throw new IllegalArgumentException(word + " is no mechanism");
+            }
+        }
+        return Set.copyOf(words(text));
+    }
+}

@@ -1,0 +1,117 @@
+package io.lograft.broker.app.security;
+
+import io.lograft.broker.access.login.Kerberos;
+import io.lograft.broker.access.login.Keytab;
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.SaslConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import javax.security.auth.kerberos.KerberosPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a broker's Kerberos keys the same as those in its keytab. One thread looks at the file, and any may ask. */
+final class KeytabFile {
+    private static final Logger LOG = LoggerFactory.getLogger(KeytabFile.class);
+    private static final int BYTES_MAX = 1 << 20;
+
+    private final Path file;
+    private final List<String> advertisedHosts;
+    private final Kerberos kerberos;
+    private byte[] content;
+    private volatile String trouble = "";
+
+    /** Reads the file. Tickets are opened on the worker. */
+    KeytabFile(SaslConfig config, List<String> advertisedHosts, Executor worker) throws ConfigException {
+        this.file = config.keytab().orElseThrow();
+        this.advertisedHosts = advertisedHosts;
+        try {
+            content = read();
+            kerberos = new Kerberos(
+                    new Kerberos.Settings(config.service(), config.names(), defaultRealm()),
+                    Keytab.parse(content),
+                    worker);
+        } catch (IllegalArgumentException unusable) {
+            throw new ConfigException(describe(unusable));
+        }
+        tell();
+    }
+
+    /** That of krb5.conf, as in Kafka. A broker needs that file for nothing else, so it may be missing. */
+    private static Optional<String> defaultRealm() {
+        try {
+            return Optional.of(new KerberosPrincipal("anybody").getRealm());
+        } catch (IllegalArgumentException none) {
+            return Optional.empty();
+        }
+    }
+
+    Kerberos kerberos() {
+        return kerberos;
+    }
+
+    /** Takes the keys of a changed file. If that cannot be used, the former keys stay. */
+    void look() {
+        try {
+            byte[] now = read();
+            if (!Arrays.equals(now, content)) {
+                kerberos.use(Keytab.parse(now));
+                content = now;
+                tell();
+            }
+            trouble = "";
+        } catch (IllegalArgumentException unusable) {
+            String now = describe(unusable) + ", so the broker keeps its former keys";
+            if (!now.equals(trouble)) {
+                LOG.warn("{}", now);
+            }
+            trouble = now;
+        }
+    }
+
+    /** Why the file is not in use; empty if it is. */
+    String trouble() {
+        return trouble;
+    }
+
+    private byte[] read() {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(BYTES_MAX);
+        } catch (NoSuchFileException missing) {
+            throw new IllegalArgumentException("does not exist", missing);
+        } catch (AccessDeniedException denied) {
+            throw new IllegalArgumentException("cannot be read by the user " + System.getProperty("user.name"), denied);
+        } catch (IOException failed) {
+            throw new IllegalArgumentException("cannot be read: " + failed.getMessage(), failed);
+        }
+    }
+
+    private String describe(IllegalArgumentException unusable) {
+        return "sasl.kerberos.keytab=" + file + " " + unusable.getMessage();
+    }
+
+    /** A client with a wrong host name fails at the KDC and never shows a ticket, so the broker warns beforehand. */
+    private void tell() {
+        LOG.info(
+                "Kerberos tickets are accepted for {}, and the default realm is {}",
+                kerberos.principals(),
+                kerberos.defaultRealm());
+        for (String host : advertisedHosts) {
+            if (!kerberos.hasKeyFor(host)) {
+                LOG.warn(
+                        "the keytab {} has no principal for the advertised host {}, for which Kafka clients will ask the"
+                                + " KDC; add it, or change advertised.listeners",
+                        file,
+                        host);
+            }
+        }
+    }
+}

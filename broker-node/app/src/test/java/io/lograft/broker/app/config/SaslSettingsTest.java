@@ -1,0 +1,159 @@
+package io.lograft.broker.app.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.access.login.PlaintextSasl;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** SASL without TLS and Kerberos, from Lograft's own settings and from those of a Kafka broker. */
+final class SaslSettingsTest {
+    private static final Map<String, String> SECURE = Map.of("LOGRAFT_SECURITY_DIR", "/no/security");
+    private static final String LISTENERS =
+            "listeners=grpc://localhost:1,raft://localhost:2,http://localhost:3,kafka://localhost:4,kafka://localhost:5";
+
+    private static final String KAFKA = """
+            node.id=1
+            listeners=OUTSIDE://:9094,SASL_PLAINTEXT://:9092,CONTROLLER://:9093
+            listener.security.protocol.map=OUTSIDE:SASL_SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
+            security.inter.broker.protocol=SASL_PLAINTEXT
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            sasl.enabled.mechanisms=SCRAM-SHA-512
+            """;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void byDefaultThereIsNeither() throws Exception {
+        SaslConfig sasl = own("security.dir=/no");
+        assertThat(sasl.plaintext().listeners()).isEmpty();
+        assertThat(sasl.keytab()).isEmpty();
+    }
+
+    @Test
+    void aListenerGoesByItsNameOrItsPort() throws Exception {
+        assertThat(own("security.dir=/no~kafka.listener.names=OUT,IN~sasl.plaintext.listeners=in")
+                        .plaintext())
+                .isEqualTo(new PlaintextSasl(Set.of(1), Set.of("SCRAM-SHA-256", "SCRAM-SHA-512", "GSSAPI")));
+        assertThat(own("security.dir=/no~sasl.plaintext.listeners=4~sasl.plaintext.mechanisms=plain")
+                        .plaintext())
+                .isEqualTo(new PlaintextSasl(Set.of(0), Set.of("PLAIN")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sasl.plaintext.listeners=4                         | only with a security.dir
+            sasl.kerberos.keytab=/no/keytab                    | only with a security.dir
+            security.dir=/no~sasl.plaintext.listeners=INSIDE   | names or ports of the kafka:// listeners: 4, 5
+            security.dir=/no~sasl.plaintext.mechanisms=SCRAM   | SCRAM is no mechanism
+            sasl.kerberos.principal.to.local.rules=RULE:^CN=x/ | Invalid rule
+            """)
+    void wrongSettingsAreRefused(String sets, String reason) {
+        assertThatThrownBy(() -> own(sets)).hasMessageContaining(reason);
+    }
+
+    @Test
+    void aKafkaFileAllowsWithoutTlsWhatItAllowedInKafka() throws Exception {
+        ConfigReading reading = file("", SECURE);
+        assertThat(reading.config().security().sasl().plaintext())
+                .isEqualTo(new PlaintextSasl(Set.of(1), Set.of("SCRAM-SHA-512")));
+        assertThat(reading.notes()).singleElement().asString().contains("public.crt");
+    }
+
+    @Test
+    void theKeytabAndTheServiceComeFromTheJaasEntry() throws Exception {
+        SaslConfig sasl = file("""
+                        listener.name.sasl_plaintext.sasl.enabled.mechanisms=GSSAPI
+                        listener.name.sasl_plaintext.sasl.kerberos.principal.to.local.rules=RULE:[1:$1]s/^/team-/
+                        sasl.kerberos.principal.to.local.rules=DEFAULT
+                        listener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule \\
+                            required useKeyTab=true keyTab="/no/kafka.keytab" principal="log/host1@SHOP";
+                        """, SECURE).config().security().sasl();
+        assertThat(sasl.keytab()).contains(Path.of("/no/kafka.keytab"));
+        assertThat(sasl.service()).isEqualTo("log");
+        assertThat(sasl.names().userOf("alice@SHOP", "SHOP")).isEqualTo("team-alice");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256 | sasl.plaintext.mechanisms (LOGRAFT_SASL_PLAINTEXT_MECHANISMS) to PLAIN,SCRAM-SHA-256
+            sasl.enabled.mechanisms=GSSAPI              | set sasl.kerberos.keytab
+            sasl.enabled.mechanisms=AWS_MSK_IAM         | does not have AWS_MSK_IAM
+            listener.name.outside.sasl.enabled.mechanisms=OAUTHBEARER | set sasl.oauthbearer.jwks.endpoint.url
+            listeners=PLAINTEXT://:9091,SASL_PLAINTEXT://:9092 | PLAINTEXT admits anonymous clients
+            authorizer.class.name=org.apache.ranger.Authorizer | there are no plug-ins
+            allow.everyone.if.no.acl.found=true         | lograft security grant
+            principal.builder.class=com.shop.Names      | there are no plug-ins
+            listener.name.outside.plain.sasl.server.callback.handler.class=com.shop.Ldap | there are no plug-ins
+            """)
+    void aLineThatWouldMeanSomethingElseIsRefusedWithItsCure(String line, String cure) {
+        assertThatThrownBy(() -> file(line, SECURE))
+                .hasMessageStartingWith(line + " from ")
+                .hasMessageContaining(cure);
+    }
+
+    @Test
+    void allCuresAreNamedAtOnce() {
+        assertThatThrownBy(() -> file("authorizer.class.name=", Map.of()))
+                .hasMessageContainingAll(
+                        "listeners=OUTSIDE://:9094,", "lograft security init", "authorizer.class.name (not set)");
+    }
+
+    @Test
+    void theUsersOfAJaasEntryAreLeftToTheImportAndNotShown() throws Exception {
+        ConfigReading reading = file("""
+                sasl.enabled.mechanisms=PLAIN
+                sasl.plaintext.mechanisms=PLAIN
+                listener.name.outside.plain.sasl.jaas.config=a.PlainLoginModule required user_alice="very # secret";
+                """, SECURE);
+        assertThat(reading.config().security().sasl().plaintext().mechanisms()).containsExactly("PLAIN");
+        assertThat(reading.notes().toString())
+                .contains("lograft security user import")
+                .doesNotContain("very");
+    }
+
+    @Test
+    void variablesMeanTheSameButCannotAllowAPasswordInTheClear() throws Exception {
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "KAFKA_ADVERTISED_LISTENERS", "SASL_PLAINTEXT://kafka:9092",
+                "KAFKA_AUTHORIZER_CLASS_NAME", "kafka.security.authorizer.AclAuthorizer",
+                "KAFKA_CFG_SASL_ENABLED_MECHANISMS", "GSSAPI,PLAIN",
+                "KAFKA_SASL_PLAINTEXT_MECHANISMS", "PLAIN",
+                "KAFKA_SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES", "RULE:[1:$1]s/^/team-/",
+                "KAFKA_LISTENER_NAME_SASL__PLAINTEXT_GSSAPI_SASL_JAAS_CONFIG",
+                        "a.Krb5LoginModule required keyTab=\"/no/keytab\";"));
+        assertThatThrownBy(() -> ConfigLoader.load(Optional.empty(), variables, List.of()))
+                .hasMessageContainingAll("LOGRAFT_SECURITY_DIR", "LOGRAFT_SASL_PLAINTEXT_MECHANISMS");
+
+        variables.putAll(SECURE);
+        variables.put("LOGRAFT_SASL_PLAINTEXT_MECHANISMS", "GSSAPI");
+        SaslConfig sasl = ConfigLoader.load(Optional.empty(), variables, List.of())
+                .security()
+                .sasl();
+        assertThat(sasl.plaintext()).isEqualTo(new PlaintextSasl(Set.of(0), Set.of("GSSAPI")));
+        assertThat(sasl.keytab()).contains(Path.of("/no/keytab"));
+        assertThat(sasl.names().userOf("alice@SHOP", "SHOP")).isEqualTo("team-alice");
+    }
+
+    private static SaslConfig own(String sets) throws ConfigException {
+        return ConfigLoader.load(Optional.empty(), Map.of(), List.of((LISTENERS + "~" + sets).split("~", -1)))
+                .security()
+                .sasl();
+    }
+
+    private ConfigReading file(String more, Map<String, String> environment) throws Exception {
+        Path file = Files.writeString(directory.resolve("server.properties"), KAFKA + more);
+        return ConfigLoader.read(KafkaServerFile.read(file, List.of(), OwnMachine.real()), environment);
+    }
+}

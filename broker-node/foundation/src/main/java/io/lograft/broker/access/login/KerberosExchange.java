@@ -1,0 +1,114 @@
+package io.lograft.broker.access.login;
+
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.metadata.control.TopicRules;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.kerberos.KerberosKey;
+import javax.security.auth.kerberos.KerberosPrincipal;
+import javax.security.sasl.AuthorizeCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+
+/**
+ * GSSAPI as RFC 4752 has it, by the JDK. The client sends its ticket, an empty message, and its choice of protection.
+ * Kafka's protocol wraps no later traffic, so only authentication is offered. The steps run on the broker's worker for
+ * passwords, one after the other.
+ */
+final class KerberosExchange implements SaslExchange {
+    private final Kerberos kerberos;
+    private final Keytab keytab;
+    private final String host;
+    private final SignInWarnings warnings;
+    private final Subject keys = new Subject();
+    private TicketLabel ticket;
+    private SaslServer server;
+    private String principal;
+
+    KerberosExchange(Kerberos kerberos, String host, SignInWarnings warnings) {
+        this.kerberos = kerberos;
+        this.keytab = kerberos.keytab();
+        this.host = host;
+        this.warnings = warnings;
+    }
+
+    @Override
+    public CompletableFuture<Step> next(byte[] message) {
+        return kerberos.check(host, () -> step(message));
+    }
+
+    private Step step(byte[] message) {
+        if (ticket == null) {
+            ticket = TicketLabel.of(message).orElseThrow(() -> refuse(TicketFault.NO_TICKET));
+            Optional<TicketFault> fault = TicketFault.before(ticket, keytab, kerberos.service());
+            if (fault.isPresent()) {
+                throw refuse(fault.get());
+            }
+        }
+        Optional<ByteBuffer> answer = Optional.ofNullable(evaluate(message)).map(ByteBuffer::wrap);
+        return new Step(answer, server.isComplete() ? Optional.of(identity()) : Optional.empty());
+    }
+
+    private byte[] evaluate(byte[] message) {
+        try {
+            return Subject.callAs(keys, () -> {
+                if (server == null) {
+                    server = newServer();
+                }
+                return server.evaluateResponse(message);
+            });
+        } catch (CompletionException failed) {
+            throw refuse(TicketFault.of(failed.getCause(), ticket, keytab));
+        }
+    }
+
+    /** The server gets the keys of the principal that the ticket is for, in all their versions. */
+    private SaslServer newServer() throws SaslException {
+        KerberosPrincipal own = new KerberosPrincipal(ticket.server().toString());
+        for (Keytab.Key key : keytab.keysOf(ticket.server())) {
+            keys.getPrivateCredentials().add(new KerberosKey(own, key.secretBytes(), key.cipher(), key.version()));
+        }
+        return Sasl.createSaslServer(
+                Mechanisms.GSSAPI, kerberos.service(), null, Map.of(Sasl.QOP, "auth"), this::authorize);
+    }
+
+    /** As in Kafka, the principal that the ticket proves counts, and not the name that the client asks for. */
+    private void authorize(Callback[] callbacks) {
+        for (Callback callback : callbacks) {
+            if (callback instanceof AuthorizeCallback asked) {
+                principal = asked.getAuthenticationID();
+                asked.setAuthorized(true);
+            }
+        }
+    }
+
+    /** As in Kafka, the connection outlives its ticket. */
+    private Identity identity() {
+        try {
+            return new Identity(kerberos.userOf(principal), Identity.Proof.TICKET, host);
+        } catch (IllegalArgumentException nameless) {
+            throw refuse(new TicketFault(
+                    TicketFault.Cause.NAME,
+                    "sasl.kerberos.principal.to.local.rules gives no user for " + TopicRules.abbreviate(principal)
+                            + ": " + nameless.getMessage()));
+        }
+    }
+
+    private RefusedException refuse(TicketFault fault) {
+        warnings.warn(fault.cause().name(), host, fault.refusal().message());
+        return new RefusedException(fault.refusal());
+    }
+
+    @Override
+    public List<String> details() {
+        return List.of("principal", principal);
+    }
+}

@@ -1,0 +1,142 @@
+package io.lograft.broker.access.login;
+
+import io.lograft.access.Scram;
+import io.lograft.broker.access.Identity;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.access.SecurityMode;
+import io.lograft.broker.access.login.SaslExchange.Step;
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.Failure;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** The SASL mechanisms of a broker, and which of them a connection may use. Safe for use by several threads. */
+public final class Mechanisms {
+    public static final String GSSAPI = "GSSAPI";
+    public static final String OAUTHBEARER = "OAUTHBEARER";
+    public static final String PLAIN = "PLAIN";
+
+    /**
+     * How a client is connected.
+     *
+     * @param listener the number of the Kafka listener, from 0
+     */
+    public record Way(int listener, boolean isEncrypted) {}
+
+    private final Logins logins;
+    private final Optional<Kerberos> kerberos;
+    private final PlaintextSasl plaintext;
+    private final List<String> served;
+    private final SignInWarnings warnings;
+    private final PlaintextUsers plaintextUsers;
+
+    /** Without Kerberos, and over TLS only. */
+    public Mechanisms(Logins logins) {
+        this(logins, Optional.empty(), PlaintextSasl.NOWHERE);
+    }
+
+    public Mechanisms(Logins logins, Optional<Kerberos> kerberos, PlaintextSasl plaintext) {
+        this.logins = logins;
+        this.kerberos = kerberos;
+        this.plaintext = plaintext;
+        this.warnings = new SignInWarnings(logins.gatekeeper().clock());
+        this.plaintextUsers = new PlaintextUsers(logins.gatekeeper().clock());
+        List<String> names = new ArrayList<>();
+        kerberos.ifPresent(keys -> names.add(GSSAPI));
+        if (logins.takesTokens()) {
+            names.add(OAUTHBEARER);
+        }
+        names.add(PLAIN);
+        Stream.of(Scram.values()).map(Scram::mechanism).forEach(names::add);
+        this.served = List.copyOf(names);
+    }
+
+    /** True for a mechanism whose messages contain the password or the token itself. */
+    public static boolean sendsSecret(String mechanism) {
+        return mechanism.equals(PLAIN) || mechanism.equals(OAUTHBEARER);
+    }
+
+    public Logins logins() {
+        return logins;
+    }
+
+    public PlaintextUsers plaintextUsers() {
+        return plaintextUsers;
+    }
+
+    public List<String> offered(Way way) {
+        return served.stream().filter(mechanism -> isOffered(mechanism, way)).toList();
+    }
+
+    public boolean isOffered(String mechanism, Way way) {
+        return served.contains(mechanism) && (way.isEncrypted() || plaintext.allows(way.listener(), mechanism));
+    }
+
+    /** A new exchange of a mechanism that is offered. */
+    public SaslExchange begin(String mechanism, String host) {
+        return switch (mechanism) {
+            case GSSAPI -> new KerberosExchange(kerberos.orElseThrow(), host, warnings);
+            case PLAIN -> message -> plain(new String(message, StandardCharsets.UTF_8), host);
+            case OAUTHBEARER -> message -> bearer(new String(message, StandardCharsets.UTF_8), host);
+            default -> {
+                Scram scram = Stream.of(Scram.values())
+                        .filter(each -> each.mechanism().equals(mechanism))
+                        .findFirst()
+                        .orElseThrow();
+                yield new ScramExchange(user -> logins.passwordOrDecoy(user, scram), Logins.randomText(), host);
+            }
+        };
+    }
+
+    /** Says why a mechanism is not offered. The protocol cannot tell the client, so the broker's log names the setting. */
+    public Failure refuse(String mechanism, Way way, String host) {
+        String asked = "the mechanism " + TopicRules.abbreviate(mechanism);
+        String why;
+        if (logins.gatekeeper().mode() == SecurityMode.OPEN) {
+            why = "SASL needs security.dir, and this broker is open";
+        } else if (!way.isEncrypted() && !plaintext.listeners().contains(way.listener())) {
+            why = "SASL is served over TLS only, as sasl.plaintext.listeners does not name this listener";
+        } else if (served.contains(mechanism)) {
+            why = asked + " is served over TLS only, as sasl.plaintext.mechanisms does not name it";
+        } else if (mechanism.equals(GSSAPI)) {
+            why = asked + " is not served, as sasl.kerberos.keytab is not set";
+        } else if (mechanism.equals(OAUTHBEARER)) {
+            why = asked + " is not served, as sasl.oauthbearer.jwks.endpoint.url is not set";
+        } else {
+            return Failure.unauthenticated(asked + " is not served");
+        }
+        warnings.warn(why, host, why);
+        return Failure.unauthenticated(why);
+    }
+
+    /** Others can take over a connection without TLS, so no super user gets one. */
+    public Optional<Failure> refusalOf(Identity who, Way way) {
+        return !way.isEncrypted() && logins.gatekeeper().rights().isSuperUser(who)
+                ? Optional.of(Failure.unauthenticated(who.principal() + " is among super.users, and so needs TLS"))
+                : Optional.empty();
+    }
+
+    /** RFC 4616. */
+    private CompletableFuture<Step> plain(String message, String host) {
+        String[] parts = message.split("\0", -1);
+        if (parts.length != 3 || !(parts[0].isEmpty() || parts[0].equals(parts[1]))) {
+            throw RefusedException.unauthenticated("PLAIN takes a user and a password, and no other user to act as");
+        }
+        return logins.byPassword(parts[1], parts[2], host).thenApply(Step::done);
+    }
+
+    /** RFC 7628. The token alone says who it is. */
+    private CompletableFuture<Step> bearer(String message, String host) {
+        String start = "auth=Bearer ";
+        String token = Stream.of(message.split("\1", -1))
+                .filter(pair -> pair.regionMatches(true, 0, start, 0, start.length()))
+                .findFirst()
+                .orElseThrow(() -> RefusedException.unauthenticated("the message of OAUTHBEARER has no token"))
+                .substring(start.length());
+        return logins.byToken(token.strip(), host).thenApply(Step::done);
+    }
+}

@@ -1,0 +1,21 @@
+package io.lograft.broker.access.login;
+
+import java.util.Set;
+
+/**
+ * Where and how clients may sign in without TLS.
+ *
+ * @param listeners the numbers of Kafka listeners, from 0
+ */
+public record PlaintextSasl(Set<Integer> listeners, Set<String> mechanisms) {
+    public static final PlaintextSasl NOWHERE = new PlaintextSasl(Set.of(), Set.of());
+
+    public PlaintextSasl {
+        listeners = Set.copyOf(listeners);
+        mechanisms = Set.copyOf(mechanisms);
+    }
+
+    boolean allows(int listener, String mechanism) {
+        return listeners.contains(listener) && mechanisms.contains(mechanism);
+    }
+}

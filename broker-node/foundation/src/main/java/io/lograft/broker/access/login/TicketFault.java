@@ -1,0 +1,134 @@
+package io.lograft.broker.access.login;
+
+import io.lograft.metadata.control.TopicRules;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Why a Kerberos ticket is refused, in words that name the remedy. Pure. */
+record TicketFault(Cause cause, String reason) {
+    /** What has to be fixed. */
+    enum Cause {
+        MALFORMED,
+        HOST_NAME,
+        CIPHER,
+        KEY_VERSION,
+        KEY,
+        CLOCK,
+        EXPIRED,
+        NAME,
+        /** The next attempt is likely to succeed. */
+        TEMPORARY
+    }
+
+    static final TicketFault NO_TICKET = new TicketFault(Cause.MALFORMED, "the first message is not a Kerberos ticket");
+
+    /** The encryption types that Java knows and that are still in use, by their numbers. */
+    private static final Map<Integer, String> CIPHERS = Map.of(
+            16, "des3-cbc-sha1",
+            17, "aes128-cts-hmac-sha1-96",
+            18, "aes256-cts-hmac-sha1-96",
+            19, "aes128-cts-hmac-sha256-128",
+            20, "aes256-cts-hmac-sha384-192",
+            23, "rc4-hmac");
+
+    private static final int PRINCIPALS_SHOWN_MAX = 5;
+
+    /** The fault that is plain before the ticket is opened. */
+    static Optional<TicketFault> before(TicketLabel ticket, Keytab keytab, String service) {
+        String meant =
+                "the ticket is for " + TopicRules.abbreviate(ticket.server().toString());
+        if (!ticket.server().isOf(service)) {
+            return fault(Cause.HOST_NAME, meant + ", but sasl.kerberos.service.name is " + service);
+        }
+        List<Keytab.Key> keys = keytab.keysOf(ticket.server());
+        if (keys.isEmpty()) {
+            String known = keytab.principals().stream()
+                    .filter(principal -> principal.isOf(service))
+                    .limit(PRINCIPALS_SHOWN_MAX)
+                    .map(ServicePrincipal::toString)
+                    .collect(Collectors.joining(", "));
+            return fault(
+                    Cause.HOST_NAME,
+                    meant + ", which the keytab lacks; add that principal, or connect by the host name of " + known);
+        }
+        if (!CIPHERS.containsKey(ticket.cipher())) {
+            return fault(
+                    Cause.CIPHER,
+                    meant + ", with the encryption type " + ticket.cipher()
+                            + ", which Java does not support; give that principal AES keys");
+        }
+        if (keys.stream().noneMatch(key -> key.cipher() == ticket.cipher())) {
+            return fault(
+                    Cause.CIPHER,
+                    meant + ", with the encryption type " + CIPHERS.get(ticket.cipher())
+                            + ", for which the keytab has no key");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<TicketFault> fault(Cause cause, String reason) {
+        return Optional.of(new TicketFault(cause, reason));
+    }
+
+    /** The fault for a failure of the JDK, which tells Kerberos' error code only in its message. */
+    static TicketFault of(Throwable failure, TicketLabel ticket, Keytab keytab) {
+        String said = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .map(cause -> Objects.toString(cause.getMessage(), ""))
+                .collect(Collectors.joining(": "));
+        if (said.contains("(37)")) {
+            return new TicketFault(
+                    Cause.CLOCK,
+                    "the clocks of the client and the broker differ by more than Kerberos allows, which is 5 minutes"
+                            + " by default");
+        }
+        if (said.contains("(34)")) {
+            return new TicketFault(Cause.TEMPORARY, "the ticket looks like a replay of an earlier sign-in");
+        }
+        if (said.contains("(33)") || said.contains("(21)")) {
+            return new TicketFault(
+                    Cause.TEMPORARY, "the ticket is not yet valid; compare the clocks of the KDC and the broker");
+        }
+        if (said.contains("(32)")) {
+            return new TicketFault(Cause.EXPIRED, "the ticket has expired by the broker's clock");
+        }
+        if (said.contains("permitted_enctypes")) {
+            return new TicketFault(
+                    Cause.CIPHER, "the encryption type of the session key is not among permitted_enctypes; use AES");
+        }
+        if (said.contains("Checksum failed")) {
+            return ofWrongKey(ticket, keytab);
+        }
+        return new TicketFault(Cause.MALFORMED, "a message is not valid: " + TopicRules.abbreviate(said));
+    }
+
+    /** The JDK tries the newest key if the ticket's version is missing, because ktpass often writes a wrong version. */
+    private static TicketFault ofWrongKey(TicketLabel ticket, Keytab keytab) {
+        List<Integer> versions = keytab.keysOf(ticket.server()).stream()
+                .filter(key -> key.cipher() == ticket.cipher())
+                .map(Keytab.Key::version)
+                .distinct()
+                .sorted()
+                .toList();
+        return ticket.keyVersion() == 0 || versions.contains(ticket.keyVersion())
+                ? new TicketFault(
+                        Cause.KEY,
+                        "the keytab's key of " + ticket.server() + " does not open the ticket; if all clients fail,"
+                                + " export the keytab again")
+                : new TicketFault(
+                        Cause.KEY_VERSION,
+                        "the ticket needs key version " + ticket.keyVersion() + " of " + ticket.server()
+                                + ", and the keytab has " + versions);
+    }
+
+    /** Clients give up at an authentication error, so a temporary fault gets a code that only ends the connection. */
+    Failure refusal() {
+        return new Failure(
+                cause == Cause.TEMPORARY ? ErrorCode.UNAVAILABLE : ErrorCode.UNAUTHENTICATED, "Kerberos: " + reason);
+    }
+}

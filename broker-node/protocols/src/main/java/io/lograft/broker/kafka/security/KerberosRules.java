@@ -1,0 +1,38 @@
+package io.lograft.broker.kafka.security;
+
+import io.lograft.broker.access.login.TicketNames;
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.security.kerberos.KerberosName;
+import org.apache.kafka.common.security.kerberos.KerberosShortNamer;
+
+/**
+ * Applies {@code sasl.kerberos.principal.to.local.rules} by Kafka's own library, so that imported ACLs name the same users.
+ *
+ * @param rules in their order
+ */
+public record KerberosRules(List<String> rules) implements TicketNames {
+    /** Throws IllegalArgumentException for a malformed rule. */
+    public KerberosRules {
+        rules = List.copyOf(rules);
+        KerberosShortNamer.fromUnparsedRules("", rules);
+    }
+
+    /** As in Kafka, every comma separates two rules. */
+    public static KerberosRules parse(String setting) {
+        return new KerberosRules(List.of(setting.strip().split("\\s*,\\s*")));
+    }
+
+    @Override
+    public String userOf(String principal, String defaultRealm) {
+        try {
+            return KerberosShortNamer.fromUnparsedRules(defaultRealm, rules).shortName(KerberosName.parse(principal));
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException noName) {
+            // The library's message repeats the principal, whose length the client chooses.
+            throw new IllegalArgumentException(
+                    "no rule matches, or its result is not a plain name (DEFAULT is for the realm " + defaultRealm
+                            + ")",
+                    noName);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.lograft.cli.kafka;
+
+import io.lograft.cli.CliFailure;
+import io.lograft.client.Credentials;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Carries the SDK's connections to a Kafka listener, after signing in there by SASL. The commands call gRPC, whose own port
+ * takes neither a Kerberos ticket nor anything without TLS. The entrance is a Unix domain socket in a directory that only
+ * this user can open, so other users of the machine cannot borrow the sign-in.
+ */
+final class SaslTunnel implements AutoCloseable {
+    private final SaslDialer dialer;
+    private final List<String> listeners;
+    private final PrintStream err;
+    private final Path entrance;
+    private final ServerSocketChannel server;
+    private volatile String lastFailure = "";
+
+    /**
+     * Opens the entrance.
+     *
+     * @param dialer is closed with the tunnel
+     * @param listeners each connection goes to the first of them that answers
+     */
+    SaslTunnel(SaslDialer dialer, List<String> listeners, PrintStream err) {
+        this.dialer = dialer;
+        this.listeners = listeners;
+        this.err = err;
+        try {
+            entrance = Files.createTempDirectory("lograft-").resolve("socket");
+            // For a command that Ctrl-C ends.
+            entrance.getParent().toFile().deleteOnExit();
+            entrance.toFile().deleteOnExit();
+            server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(entrance));
+        } catch (IOException failed) {
+            dialer.close();
+            throw new CliFailure("STORAGE_ERROR", "this sign-in needs a socket in java.io.tmpdir: " + failed);
+        }
+        start(this::accept);
+    }
+
+    Credentials credentials() {
+        return Credentials.ofTunnel(entrance);
+    }
+
+    private static void start(Runnable work) {
+        Thread.ofPlatform().daemon().name("tunnel").start(work);
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                SocketChannel client = server.accept();
+                start(() -> carry(client));
+            }
+        } catch (IOException ended) {
+            report(ended);
+        }
+    }
+
+    private void carry(SocketChannel client) {
+        try (client;
+                Socket broker = dial()) {
+            InputStream answers = broker.getInputStream();
+            start(() -> copy(answers, Channels.newOutputStream(client)));
+            copy(Channels.newInputStream(client), broker.getOutputStream());
+        } catch (IOException failed) {
+            report(failed);
+        }
+    }
+
+    private Socket dial() throws IOException {
+        for (String listener : listeners.subList(0, listeners.size() - 1)) {
+            try {
+                return dialer.open(listener);
+            } catch (IOException failed) {
+                report(failed);
+            }
+        }
+        return dialer.open(listeners.getLast());
+    }
+
+    /** The end of either direction closes both sockets. */
+    private static void copy(InputStream from, OutputStream to) {
+        try (from;
+                to) {
+            from.transferTo(to);
+        } catch (IOException ended) {
+            // The SDK sees that its connection has ended, and reports that or connects again.
+        }
+    }
+
+    /** The SDK only sees a closed connection, and tries again and again. */
+    private void report(IOException failure) {
+        String text = String.valueOf(failure.getMessage());
+        if (server.isOpen() && !text.equals(lastFailure)) {
+            lastFailure = text;
+            err.println("note: " + text);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (dialer) {
+            server.close();
+            Files.deleteIfExists(entrance);
+            Files.deleteIfExists(entrance.getParent());
+        } catch (IOException failed) {
+            err.println("note: " + entrance + " cannot be removed: " + failed.getMessage());
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.lograft.cli.security;
+
+import io.lograft.access.BlockedUser;
+import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.access.StoredPassword;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
+import io.lograft.model.SettingsText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code lograft security user import}. It only adds users, so you can run it again after a failure. */
+@Command(
+        name = "import",
+        description = {
+            "Add the users of a Kafka broker's JAAS entries, such as user_alice=\"secret\".",
+            "Super users, blocked users and users who have a password already, are skipped."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  lograft security user import kafka_server_jaas.conf",
+            "  lograft security user import server.properties --dry-run"
+        })
+final class ImportUsersCommand extends SecurityVerb {
+    private static final int FILE_BYTES_MAX = 4 << 20;
+
+    private record Skipped(String user, String reason) {}
+
+    private record Imported(boolean dryRun, List<String> added, List<Skipped> skipped) {}
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "A JAAS file, or a file of settings or variables with sasl.jaas.config.")
+    private Path file;
+
+    @Option(names = "--dry-run", description = "Only show what would be added.")
+    private boolean isDryRun;
+
+    @Override
+    void run(CliContext context) throws IOException {
+        SortedMap<String, String> passwords = read();
+        Set<String> known =
+                stored(StoredPassword.class).stream().map(StoredPassword::user).collect(Collectors.toSet());
+        List<BlockedUser> blocked = stored(BlockedUser.class);
+        Imported result = new Imported(isDryRun, new ArrayList<>(), new ArrayList<>());
+        passwords.forEach((user, password) -> {
+            if (known.contains(user)) {
+                result.skipped().add(new Skipped(user, "has a password already"));
+            } else if (blocked.contains(new BlockedUser(user))) {
+                result.skipped().add(new Skipped(user, "is blocked"));
+            } else if (isSuperUser(user)) {
+                result.skipped().add(new Skipped(user, "is a super user here; use \"lograft security user add\""));
+            } else {
+                if (!isDryRun) {
+                    access().setPassword(user, password);
+                }
+                result.added().add(user);
+            }
+        });
+        context.print(Result.of(result, out -> {
+            result.added().forEach(user -> out.println((isDryRun ? "would add: " : "added: ") + user));
+            result.skipped().forEach(each -> out.println("skipped: " + each.user() + " " + each.reason()));
+        }));
+    }
+
+    /** Most JAAS files have a user admin, whose password is in the files of all brokers, and often that of a tutorial. */
+    private boolean isSuperUser(String user) {
+        return access().explain(user, Operation.ALTER, Resource.CLUSTER, "")
+                .reason()
+                .endsWith("among super.users");
+    }
+
+    private SortedMap<String, String> read() throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw new IllegalArgumentException("it has more than " + FILE_BYTES_MAX + " bytes");
+            }
+            return JaasUsers.in(SettingsText.lenient(bytes));
+        } catch (IllegalArgumentException unusable) {
+            throw new CliFailure("INVALID_CONFIG", file + " cannot be imported: " + unusable.getMessage());
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.lograft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class KafkaOptionsTest {
+    @Test
+    void onlyTheOptionsAboutSigningInAreTaken() {
+        assertThat(KafkaOptions.properties("-javaagent:jmx.jar -Djava.security.krb5.conf=/etc/a.conf -Duser.home=/"
+                        + "  -Djava.security.auth.login.config=jaas.conf"))
+                .isEqualTo(Map.of(
+                        "java.security.krb5.conf", "/etc/a.conf", "java.security.auth.login.config", "jaas.conf"));
+    }
+}
