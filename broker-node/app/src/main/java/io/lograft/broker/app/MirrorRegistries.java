@@ -10,6 +10,7 @@ import io.lograft.broker.schema.copy.MirroredRegistry;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,10 +24,10 @@ import java.util.stream.Stream;
 
 /** Connects each mirror that has a schema registry at its source to this broker's own. Safe for use by several threads. */
 final class MirrorRegistries {
-    private static final String URL = "schema.registry.url";
+    private static final String URL = OperationsSettingTable.SCHEMA_REGISTRY_URL.key();
     private static final List<String> USER_INFO =
             List.of("basic.auth.user.info", "schema.registry.basic.auth.user.info");
-    private static final String SECURITY_DIR = "schema.registry.security.dir";
+    private static final String SECURITY_DIR = OperationsSettingTable.SCHEMA_REGISTRY_SECURITY_DIR.key();
 
     private interface Work<T> {
         T run() throws IOException;
