@@ -7,13 +7,18 @@ import io.lograft.broker.log.state.ProducerSnapshot;
 import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.transport.CopyAllowance;
+import io.lograft.broker.replica.transport.CopyThrottle;
 import io.lograft.broker.replica.transport.FollowerStream;
-import io.lograft.broker.replica.transport.JoiningThrottle;
 import io.lograft.broker.replica.transport.LeaderStream;
 import io.lograft.broker.replica.transport.LogBytes;
 import io.lograft.broker.replica.transport.PartitionMessages;
+import io.lograft.model.BrokerId;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Executes a replica's effects on the streams to its leader and its followers. Owned by: partition loop. */
@@ -21,10 +26,13 @@ final class PeerEffects {
     /** 46 MB. A larger message than a follower accepts would break its stream, with all partitions on it. */
     private static final int PRODUCER_ENTRIES_MAX = 1_000_000;
 
+    private static final CopyAllowance.Turn NO_RECORDS = new CopyAllowance.Turn(0, 0);
+
     private final ReplicaContext partition;
     private final PartitionLog log;
     private final Ports ports;
     private final PartitionMessages messages;
+    private final Map<BrokerId, CopyAllowance> allowances = new HashMap<>();
     private ReplicaSpec.Joining joining = ReplicaSpec.Joining.NONE;
 
     PeerEffects(ReplicaContext partition) {
@@ -78,10 +86,11 @@ final class PeerEffects {
         Optional<FollowerStream> stream = onFollowerStream(append.streamId());
         boolean isReady = stream.isPresent() && stream.get().isReadyFor(partition.id());
         LogRead.Batches batches = new LogRead.Batches(List.of(), append.fromOffset(), 0);
-        long waitMs = append.maxBytes() > 0 ? throttledMs(append) : 0;
-        if (isReady && append.maxBytes() > 0 && waitMs == 0) {
+        CopyAllowance.Turn turn = isReady && append.maxBytes() > 0 ? turn(append, stream.get()) : NO_RECORDS;
+        long waitMs = turn.waitMs();
+        if (turn.bytes() > 0) {
             try {
-                batches = read(append.fromOffset(), maxBytes(append));
+                batches = read(append.fromOffset(), turn.bytes());
             } catch (IOException failed) {
                 if (!Ports.StorageFailures.isOfOneReplica(failed)) {
                     partition.storageFailed(failed);
@@ -95,8 +104,8 @@ final class PeerEffects {
         if (isReady) {
             stream.get().add(messages.encode(append, LogBytes.of(batches.slices())));
         }
-        if (append.maxBytes() > 0 && waitMs == 0 && isThrottled(append)) {
-            ports.followers().throttle().sent(joiner(append), joining.bytesPerSecond(), batches.sizeBytes());
+        if (allowances.containsKey(append.follower())) {
+            allowances.get(append.follower()).sent(batches.sizeBytes());
         }
         partition.on(new ReplicaEvent.Sent(
                 append.follower(),
@@ -111,30 +120,27 @@ final class PeerEffects {
         }
     }
 
-    private JoiningThrottle.Joiner joiner(ReplicaEffect.AppendTo append) {
-        return new JoiningThrottle.Joiner(partition.id(), append.follower());
+    /** How much the follower may get now. Only one that catches up is throttled. */
+    private CopyAllowance.Turn turn(ReplicaEffect.AppendTo append, FollowerStream stream) {
+        CopyThrottle throttle = ports.followers().throttle();
+        long ownRate = joining.replicas().contains(append.follower()) ? joining.bytesPerSecond() : 0;
+        if (ownRate == 0 && (stream.kind() != StreamKind.CATCH_UP || !throttle.limitsAllCopies())) {
+            allowances.remove(append.follower());
+            return new CopyAllowance.Turn(append.maxBytes(), 0);
+        }
+        return allowances
+                .computeIfAbsent(append.follower(), follower -> new CopyAllowance(throttle))
+                .ask(
+                        new CopyThrottle.Limits(append.follower(), ownRate, stream.grantedRate()),
+                        Math.clamp(bytesFrom(append.fromOffset()), 1, append.maxBytes()),
+                        log.sizeBytes(),
+                        partition.loop().clock().nowMs());
     }
 
-    private boolean isThrottled(ReplicaEffect.AppendTo append) {
-        return joining.replicas().contains(append.follower());
-    }
-
-    private int maxBytes(ReplicaEffect.AppendTo append) {
-        return isThrottled(append)
-                ? JoiningThrottle.messageBytesMax(append.maxBytes(), joining.bytesPerSecond())
-                : append.maxBytes();
-    }
-
-    /** How long the follower has to wait for more; 0 where it may have some now. */
-    private long throttledMs(ReplicaEffect.AppendTo append) {
-        return isThrottled(append)
-                ? ports.followers()
-                        .throttle()
-                        .waitMs(
-                                joiner(append),
-                                joining.bytesPerSecond(),
-                                partition.loop().clock().nowMs())
-                : 0;
+    /** An estimate, so that a follower that lacks little does not reserve a whole message. */
+    private long bytesFrom(long offset) {
+        double share = (double) (log.logEndOffset() - offset) / Math.max(1, log.logEndOffset() - log.firstOffset());
+        return (long) Math.ceil(share * log.sizeBytes());
     }
 
     private LogRead.Batches read(long offset, int maxBytes) throws IOException {

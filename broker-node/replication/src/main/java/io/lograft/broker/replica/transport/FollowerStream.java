@@ -27,6 +27,7 @@ public final class FollowerStream implements Flushable {
     private final ServerCallStreamObserver<ReplicateResponse> observer;
     private final Set<PartitionId> followed = new HashSet<>();
     private final Set<PartitionId> blocked = new HashSet<>();
+    private volatile long grantedRate;
 
     @GuardedBy("this")
     private ReplicateResponse.Builder collected = ReplicateResponse.newBuilder();
@@ -65,8 +66,17 @@ public final class FollowerStream implements Flushable {
         return followerBrokerEpoch;
     }
 
-    StreamKind kind() {
+    public StreamKind kind() {
         return kind;
+    }
+
+    /** The rate at which the follower's broker takes old records from this one; 0 until it has said. */
+    public long grantedRate() {
+        return grantedRate;
+    }
+
+    void granted(long bytesPerSecond) {
+        grantedRate = bytesPerSecond;
     }
 
     /**

@@ -45,6 +45,7 @@ public final class LeaderConnections implements AutoCloseable {
     private final ReplicaInbox inbox;
     private final Supplier<ReplicateRequest.Hello> hello;
     private final Map<Long, LeaderStream> streams = new ConcurrentHashMap<>();
+    private final CopyIntake intake = new CopyIntake();
     // Owned by the loop.
     private final Map<BrokerId, Leader> leaders = new HashMap<>();
     private long lastStreamId;
@@ -61,6 +62,11 @@ public final class LeaderConnections implements AutoCloseable {
         this.channels = channels;
         this.inbox = inbox;
         this.hello = hello;
+    }
+
+    /** Limits the receiving of old records. */
+    public CopyIntake intake() {
+        return intake;
     }
 
     /** The open stream with this id. */
@@ -274,6 +280,9 @@ public final class LeaderConnections implements AutoCloseable {
                 message.discard();
                 loop.execute(() -> link.opened(stream));
                 return;
+            }
+            if (stream.kind() == StreamKind.CATCH_UP && message.hasRecords()) {
+                stream.grant(intake.received(stream.leader(), loop.clock().nowMs()));
             }
             message.deliver(stream.id(), inbox);
         }

@@ -45,6 +45,11 @@ final class LeaderMessage {
         }
     }
 
+    boolean hasRecords() {
+        return fields.getAppendsList().stream()
+                .anyMatch(append -> !append.getRecords().isEmpty());
+    }
+
     /** In the place of {@link #deliver}. */
     void discard() {
         memory.release();

@@ -70,6 +70,11 @@ public final class LeaderStream implements Flushable {
         hasCollected = true;
     }
 
+    /** Tells the leader with the next message how fast it may send old records. */
+    synchronized void grant(long bytesPerSecond) {
+        collected.setCopyBytesPerSecond(bytesPerSecond);
+    }
+
     synchronized void greet(ReplicateRequest.Hello hello) {
         observer.onNext(ReplicateRequest.newBuilder().setHello(hello).build());
     }

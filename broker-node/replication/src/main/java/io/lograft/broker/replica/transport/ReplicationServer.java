@@ -41,7 +41,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
     private final ReplicaInbox inbox;
     private final Map<Long, FollowerStream> streams = new ConcurrentHashMap<>();
     private final AtomicLong lastStreamId = new AtomicLong();
-    private final JoiningThrottle throttle = new JoiningThrottle();
+    private final CopyThrottle throttle = new CopyThrottle();
 
     /** Serves followers of the cluster with this id. */
     public ReplicationServer(Supplier<String> clusterId, ReplicaInbox inbox) {
@@ -49,8 +49,8 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
         this.inbox = inbox;
     }
 
-    /** Limits the sending to replicas that join by reassignments. */
-    public JoiningThrottle throttle() {
+    /** Limits the sending to replicas that catch up. */
+    public CopyThrottle throttle() {
         return throttle;
     }
 
@@ -81,6 +81,9 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
             if (stream == null) {
                 greet(request);
                 return;
+            }
+            if (request.getCopyBytesPerSecond() > 0) {
+                stream.granted(request.getCopyBytesPerSecond());
             }
             try {
                 request.getFollowsList().forEach(this::follow);

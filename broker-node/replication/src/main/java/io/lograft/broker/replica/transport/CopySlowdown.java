@@ -1,0 +1,39 @@
+package io.lograft.broker.replica.transport;
+
+/**
+ * Slows a broker's copies down while its commits are slow. It learns the usual commit time while nothing is copied. Pure;
+ * for one thread, which calls it once a second.
+ */
+public final class CopySlowdown {
+    /** Copies never stop, as producers are not safe either while a replica is missing. */
+    private static final double SHARE_MIN = 1.0 / 8;
+
+    private static final double RECOVERY_STEP = 0.1;
+    private static final double SLOW_FACTOR = 1.5;
+
+    /** Fast commits vary by more than their usual time, and no producer minds. */
+    private static final double SLOW_MS_MIN = 2;
+
+    private static final double LEARNING_WEIGHT = 0.05;
+
+    /** A load that has grown during a long copy becomes the usual one within some minutes. */
+    private static final double LEARNING_WEIGHT_WHILE_COPYING = 0.002;
+
+    private double usualMs = Double.NaN;
+    private double share = 1;
+
+    /**
+     * The share of the rate that copies may use in the next second.
+     *
+     * @param commitMs the mean time of a commit in the last second; NaN if there was none
+     */
+    public double next(double commitMs, boolean wasCopying) {
+        boolean isSlow = wasCopying && commitMs > Math.max(SLOW_FACTOR * usualMs, usualMs + SLOW_MS_MIN);
+        share = isSlow ? Math.max(SHARE_MIN, share / 2) : Math.min(1, share + RECOVERY_STEP);
+        if (!Double.isNaN(commitMs)) {
+            double weight = wasCopying ? LEARNING_WEIGHT_WHILE_COPYING : LEARNING_WEIGHT;
+            usualMs = Double.isNaN(usualMs) ? commitMs : usualMs + weight * (commitMs - usualMs);
+        }
+        return share;
+    }
+}

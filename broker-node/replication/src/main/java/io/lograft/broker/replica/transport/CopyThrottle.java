@@ -1,0 +1,118 @@
+package io.lograft.broker.replica.transport;
+
+import io.lograft.model.BrokerId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Limits the old records that this broker sends to replicas that catch up. Bytes are reserved before they are sent, and
+ * reservations are served in their order. Safe for use by several threads.
+ *
+ * <p>A reassignment with a throttle of its own shares that rate with all others that have the same. Every other copy
+ * must fit both into this broker's rate, and into the rate that its receiver grants.
+ */
+public final class CopyThrottle {
+    /** A message of less is not worth its overhead. */
+    private static final int MESSAGE_BYTES_MIN = 16 << 10;
+
+    private static final int MESSAGES_PER_SECOND = 10;
+
+    private final Line sender = new Line();
+    private final Map<BrokerId, Line> receivers = new HashMap<>();
+    private final Map<Long, Line> byOwnRate = new HashMap<>();
+    private volatile long bytesPerSecond;
+    private double slowdown = 1;
+    private long reservedBytes;
+
+    /**
+     * The limits of one copy.
+     *
+     * @param ownRate the throttle of its reassignment; 0 for none
+     * @param grantedRate what its receiver takes from this broker; 0 if it has not said
+     */
+    public record Limits(BrokerId receiver, long ownRate, long grantedRate) {}
+
+    /** Bytes that may be sent once all earlier ones in its lines are served. */
+    record Reservation(long ownRate, long bytes, Map<Line, Double> places) {}
+
+    /** A queue of bytes that is served at a rate. Time in which it is empty is not saved up. */
+    static final class Line {
+        private double bytesPerSecond = 1;
+        private double queuedBytes;
+        private double servedBytes;
+        private long servedMs;
+
+        private void serve(long nowMs) {
+            servedBytes = Math.min(queuedBytes, servedBytes + Math.max(0, nowMs - servedMs) * bytesPerSecond / 1_000);
+            servedMs = Math.max(servedMs, nowMs);
+        }
+
+        private double join(long bytes, double rate, long nowMs) {
+            serve(nowMs);
+            bytesPerSecond = rate;
+            queuedBytes += bytes;
+            return queuedBytes - bytes;
+        }
+
+        private long waitMs(double place, long nowMs) {
+            serve(nowMs);
+            return (long) Math.ceil(Math.max(0, place - servedBytes) * 1_000 / bytesPerSecond);
+        }
+    }
+
+    /**
+     * Sets this broker's rate, or lifts it with 0.
+     *
+     * @param share of this rate and of the granted ones that may be used now
+     */
+    public synchronized void limit(long rate, double share) {
+        bytesPerSecond = rate;
+        slowdown = share;
+        sender.bytesPerSecond = Math.max(1, rate * share);
+    }
+
+    /** False if only reassignments with a throttle of their own are limited. */
+    public boolean limitsAllCopies() {
+        return bytesPerSecond > 0;
+    }
+
+    /** All bytes that were ever reserved. */
+    public synchronized long reservedBytes() {
+        return reservedBytes;
+    }
+
+    /** How much to send at once, so that what goes out is as even as may be. */
+    int messageBytesMax(Limits limits) {
+        long rate = limits.ownRate() > 0 ? limits.ownRate() : receiverRate(limits);
+        return Math.clamp(rate / MESSAGES_PER_SECOND, MESSAGE_BYTES_MIN, Integer.MAX_VALUE);
+    }
+
+    private long receiverRate(Limits limits) {
+        return limits.grantedRate() > 0 ? limits.grantedRate() : bytesPerSecond;
+    }
+
+    synchronized Reservation reserve(Limits limits, long bytes, long nowMs) {
+        reservedBytes += bytes;
+        if (limits.ownRate() > 0) {
+            byOwnRate.values().removeIf(line -> line.waitMs(line.queuedBytes, nowMs) == 0);
+            Line line = byOwnRate.computeIfAbsent(limits.ownRate(), rate -> new Line());
+            return new Reservation(
+                    limits.ownRate(), bytes, Map.of(line, line.join(bytes, (double) limits.ownRate(), nowMs)));
+        }
+        Line receiver = receivers.computeIfAbsent(limits.receiver(), broker -> new Line());
+        return new Reservation(
+                0,
+                bytes,
+                Map.of(
+                        sender, sender.join(bytes, sender.bytesPerSecond, nowMs),
+                        receiver, receiver.join(bytes, Math.max(1, receiverRate(limits) * slowdown), nowMs)));
+    }
+
+    /** How long it takes at the present rates until it is the reservation's turn. */
+    synchronized long waitMs(Reservation reservation, long nowMs) {
+        return reservation.places().entrySet().stream()
+                .mapToLong(place -> place.getKey().waitMs(place.getValue(), nowMs))
+                .max()
+                .orElse(0);
+    }
+}

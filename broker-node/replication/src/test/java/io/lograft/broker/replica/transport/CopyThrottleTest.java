@@ -1,0 +1,124 @@
+package io.lograft.broker.replica.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.model.BrokerId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Leaders copy to followers in virtual time. Each copy asks again when it was told to, and gets batches of 64 KB. */
+final class CopyThrottleTest {
+    private static final long RATE = 10_000_000;
+    private static final int BATCH_BYTES = 64_000;
+
+    private final Map<Integer, CopyThrottle> senders = new HashMap<>();
+    private final Map<Integer, CopyIntake> receivers = new HashMap<>();
+    private final List<Copy> copies = new ArrayList<>();
+    private boolean grantsArrive = true;
+    private long nowMs;
+
+    private final class Copy {
+        private final int from;
+        private final int to;
+        private final CopyAllowance allowance;
+        private long ownRate;
+        private long writeRate;
+        private long logBytes = 1_000_000_000_000L;
+        private long grantedRate;
+        private long sentBytes;
+        private long dueMs;
+
+        Copy(int from, int to) {
+            this.from = from;
+            this.to = to;
+            senders.computeIfAbsent(from, id -> new CopyThrottle()).limit(RATE, 1);
+            receivers.computeIfAbsent(to, id -> new CopyIntake()).limit(RATE);
+            allowance = new CopyAllowance(senders.get(from));
+        }
+
+        void step() {
+            logBytes += writeRate / 1_000;
+            while (dueMs <= nowMs) {
+                CopyAllowance.Turn turn = allowance.ask(
+                        new CopyThrottle.Limits(new BrokerId(to), ownRate, grantedRate), 1 << 20, logBytes, nowMs);
+                dueMs = nowMs + turn.waitMs();
+                if (turn.bytes() > 0) {
+                    int bytes = Math.max(1, turn.bytes() / BATCH_BYTES) * BATCH_BYTES;
+                    allowance.sent(bytes);
+                    sentBytes += bytes;
+                    grantedRate = grantsArrive ? receivers.get(to).received(new BrokerId(from), nowMs) : 0;
+                }
+            }
+        }
+    }
+
+    private Copy copy(int from, int to) {
+        copies.add(new Copy(from, to));
+        return copies.getLast();
+    }
+
+    /** Runs for a minute, and returns the rate of all copies as a multiple of {@link #RATE}. */
+    private double run() {
+        copies.forEach(copy -> copy.sentBytes = 0);
+        for (long endMs = nowMs + 60_000; nowMs < endMs; nowMs++) {
+            copies.forEach(Copy::step);
+        }
+        return copies.stream().mapToLong(copy -> copy.sentBytes).sum() / 60.0 / RATE;
+    }
+
+    @Test
+    void aSenderSharesItsRateEvenlyAmongManyCopies() {
+        IntStream.range(0, 50).forEach(number -> copy(1, 2 + number % 5));
+        assertThat(run()).isBetween(0.95, 1.02);
+        assertThat(copies).allMatch(copy -> copy.sentBytes > 0.8 * 60 * RATE / 50);
+    }
+
+    @Test
+    void tenLeadersRefillOneBrokerAtItsRateOnlyBecauseItTellsThemTheirParts() {
+        IntStream.rangeClosed(1, 10).forEach(leader -> copy(leader, 11));
+        assertThat(run()).isBetween(0.95, 1.1);
+        grantsArrive = false;
+        assertThat(run())
+                .as("without an answer, each still copies at its own rate")
+                .isBetween(9.5, 10.1);
+    }
+
+    @Test
+    void aCopyGainsOnAPartitionThatIsWrittenFasterThanTheRate() {
+        Copy copy = copy(1, 2);
+        copy.writeRate = 3 * RATE;
+        assertThat(run()).isBetween(3.9, 4.05);
+        copy.ownRate = RATE;
+        assertThat(run()).as("an operator's throttle includes the writes").isBetween(0.95, 1.05);
+    }
+
+    @Test
+    void anOperatorsThrottleReplacesTheBrokersRateAndCanBeChangedAtOnce() {
+        Copy copy = copy(1, 2);
+        copy.ownRate = 1;
+        run();
+        assertThat(copy.sentBytes).isEqualTo(BATCH_BYTES);
+        copy.ownRate = 3 * RATE;
+        assertThat(run()).isBetween(2.9, 3.05);
+    }
+
+    @Test
+    void aBrokerWithSlowCommitsCopiesMoreSlowlyAndRecovers() {
+        CopySlowdown slowdown = new CopySlowdown();
+        copy(1, 2);
+        assertThat(slowdown.next(10, false)).isOne();
+        assertThat(slowdown.next(40, false)).as("copies are not the cause").isOne();
+        assertThat(slowdown.next(12, true)).isOne();
+        assertThat(Stream.generate(() -> slowdown.next(40, true)).limit(4)).containsExactly(0.5, 0.25, 0.125, 0.125);
+        senders.get(1).limit(RATE, 0.125);
+        assertThat(run()).isBetween(0.12, 0.13);
+        assertThat(Stream.generate(() -> slowdown.next(Double.NaN, true)).limit(10))
+                .last()
+                .isEqualTo(1.0);
+    }
+}
