@@ -49,7 +49,9 @@ public final class CommandCodec {
                         .setClusterId(form.clusterId())
                         .setMetadataVersion(form.metadataVersion());
             case MetadataCommand.RaiseMetadataVersion raise ->
-                stored.getRaiseMetadataVersionBuilder().setVersion(raise.version());
+                stored.getRaiseMetadataVersionBuilder()
+                        .setVersion(raise.version())
+                        .setIsNewCluster(raise.isNewCluster());
             case MetadataCommand.ForgetBroker forget ->
                 stored.getForgetBrokerBuilder().setBroker(brokerRef(forget.broker()));
             case MetadataCommand.AnnounceKafkaAddresses announce ->
@@ -112,6 +114,7 @@ public final class CommandCodec {
             case MetadataCommand.HandOverLeadership handOver -> stored.setHandOver(LeadershipCodec.toProto(handOver));
             case MetadataCommand.ReassignPartitions reassign ->
                 stored.setReassignPartitions(ReassignmentCodec.toProto(reassign));
+            case MetadataCommand.OfHealing healing -> HealingCodec.write(healing, stored);
             case MetadataCommand.ElectLeaders elect -> stored.setElectLeaders(LeadershipCodec.toProto(elect));
         }
         return stored.build();
@@ -138,7 +141,8 @@ public final class CommandCodec {
                         stored.getFormCluster().getMetadataVersion());
             case RAISE_METADATA_VERSION ->
                 new MetadataCommand.RaiseMetadataVersion(
-                        stored.getRaiseMetadataVersion().getVersion());
+                        stored.getRaiseMetadataVersion().getVersion(),
+                        stored.getRaiseMetadataVersion().getIsNewCluster());
             case FORGET_BROKER ->
                 new MetadataCommand.ForgetBroker(
                         brokerRef(stored.getForgetBroker().getBroker()));
@@ -206,6 +210,10 @@ public final class CommandCodec {
             case ELECT_LEADERS -> LeadershipCodec.fromProto(stored.getElectLeaders());
             case REPORT_DIRECTORIES -> DirectoryCodec.fromProto(stored.getReportDirectories());
             case ASSIGN_DIRECTORIES -> DirectoryCodec.fromProto(stored.getAssignDirectories());
+            case MOVE_REPLICAS -> HealingCodec.fromProto(stored.getMoveReplicas());
+            case OBSERVE_BROKER -> HealingCodec.fromProto(stored.getObserveBroker());
+            case SET_MAINTENANCE -> HealingCodec.fromProto(stored.getSetMaintenance());
+            case RETIRE_BROKER -> HealingCodec.fromProto(stored.getRetireBroker());
             case COMMAND_NOT_SET -> throw new UnknownMetadataException("a command that names nothing");
         };
     }

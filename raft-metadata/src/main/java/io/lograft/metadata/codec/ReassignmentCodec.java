@@ -45,6 +45,7 @@ final class ReassignmentCodec {
                 .addAllTarget(ProtoFields.idNumbers(reassignment.target()))
                 .addAllAdded(ProtoFields.idNumbers(reassignment.added()))
                 .setThrottleBytesPerSecond(reassignment.throttleBytesPerSecond())
+                .setReason(HealingCodec.toProto(reassignment.reason()))
                 .build();
     }
 
@@ -53,6 +54,7 @@ final class ReassignmentCodec {
         return new Reassignment(
                 ProtoFields.brokerIds(stored.getTargetList()),
                 ProtoFields.brokerIds(stored.getAddedList()),
-                stored.getThrottleBytesPerSecond());
+                stored.getThrottleBytesPerSecond(),
+                HealingCodec.fromProto(stored.getReason()));
     }
 }

@@ -6,6 +6,7 @@ import static io.lograft.metadata.codec.ProtoFields.uuid;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.lograft.metadata.command.BrokerDirectories;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
@@ -39,7 +40,8 @@ public final class RecordCodec {
             case MetadataRecord.ClusterRecord cluster ->
                 stored.getClusterBuilder()
                         .setClusterId(cluster.clusterId())
-                        .setMetadataVersion(cluster.metadataVersion());
+                        .setMetadataVersion(cluster.metadataVersion())
+                        .setHealsByDefault(cluster.healsByDefault());
             case MetadataRecord.ProducerIdsRecord ids ->
                 stored.getProducerIdsBuilder().setNextProducerId(ids.nextProducerId());
             case MetadataRecord.BrokerRecord broker -> stored.setBroker(broker(broker));
@@ -86,7 +88,9 @@ public final class RecordCodec {
         return switch (stored.getRecordCase()) {
             case CLUSTER ->
                 new MetadataRecord.ClusterRecord(
-                        stored.getCluster().getClusterId(), stored.getCluster().getMetadataVersion());
+                        stored.getCluster().getClusterId(),
+                        stored.getCluster().getMetadataVersion(),
+                        stored.getCluster().getHealsByDefault());
             case PRODUCER_IDS ->
                 new MetadataRecord.ProducerIdsRecord(stored.getProducerIds().getNextProducerId());
             case BROKER -> broker(stored.getBroker());
@@ -124,7 +128,7 @@ public final class RecordCodec {
     }
 
     private static StoredRecord.Broker broker(MetadataRecord.BrokerRecord broker) {
-        return StoredRecord.Broker.newBuilder()
+        StoredRecord.Broker.Builder stored = StoredRecord.Broker.newBuilder()
                 .setBrokerId(broker.id().value())
                 .setEpoch(broker.epoch())
                 .setIncarnation(ProtoFields.bytes(broker.incarnation()))
@@ -141,8 +145,12 @@ public final class RecordCodec {
                 .setLastUnfencedEpoch(broker.lastUnfencedEpoch())
                 .addAllKafkaAddresses(broker.kafkaAddresses().stream()
                         .map(ProtoFields::address)
-                        .toList())
-                .build();
+                        .toList());
+        // Earlier builds refuse a field that they do not know, even an empty one.
+        if (!broker.healing().equals(HealingState.NONE)) {
+            stored.setHealing(HealingCodec.toProto(broker.healing()));
+        }
+        return stored.build();
     }
 
     private static MetadataRecord.BrokerRecord broker(StoredRecord.Broker stored) {
@@ -162,7 +170,8 @@ public final class RecordCodec {
                 stored.getLastUnfencedEpoch(),
                 stored.getKafkaAddressesList().stream()
                         .map(ProtoFields::address)
-                        .toList());
+                        .toList(),
+                HealingCodec.fromProto(stored.getHealing()));
     }
 
     private static StoredRecord.OfflineDirectory offline(BrokerDirectories.Offline directory) {
@@ -213,7 +222,8 @@ public final class RecordCodec {
                 .setLeader(partition.leader())
                 .setLeaderEpoch(partition.leaderEpoch())
                 .setPartitionEpoch(partition.partitionEpoch())
-                .setLastUncleanEpoch(partition.lastUncleanEpoch());
+                .setLastUncleanEpoch(partition.lastUncleanEpoch())
+                .setIsPinned(partition.isPinned());
         for (ReplicaAssignment replica : partition.replicas()) {
             stored.addReplicasBuilder()
                     .setBrokerId(replica.broker().value())
@@ -247,7 +257,8 @@ public final class RecordCodec {
                 stored.getLastUncleanEpoch(),
                 stored.hasReassignment()
                         ? Optional.of(ReassignmentCodec.fromProto(stored.getReassignment()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                stored.getIsPinned());
     }
 
     private static ReplicaAssignment replica(StoredRecord.Replica stored) {

@@ -1,6 +1,7 @@
 package io.lograft.metadata.command;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -30,7 +31,12 @@ public sealed interface MetadataCommand {
     record FormCluster(String clusterId, int metadataVersion) implements MetadataCommand {}
 
     /** The cluster goes on with a later {@link MetadataVersion}; never back to an earlier one. */
-    record RaiseMetadataVersion(int version) implements MetadataCommand {}
+    record RaiseMetadataVersion(int version, boolean isNewCluster) implements MetadataCommand {
+        /** An operator's upgrade. */
+        public RaiseMetadataVersion(int version) {
+            this(version, false);
+        }
+    }
 
     /** Removes the registration of a broker that is gone for good; refused while it is live or has replicas. */
     record ForgetBroker(BrokerRef broker) implements MetadataCommand {
@@ -274,6 +280,9 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
+            if (set.keySet().stream().anyMatch(BalanceSettingTable::has)) {
+                return MetadataVersion.STORED_PROCEDURES;
+            }
             return set.keySet().stream().anyMatch(MetadataVersion.OPERATIONS_KEYS::contains)
                     ? MetadataVersion.OPERATIONS
                     : MetadataVersion.SETTINGS;
@@ -386,4 +395,32 @@ public sealed interface MetadataCommand {
             partitions = List.copyOf(partitions);
         }
     }
+
+    /** The commands by which a cluster heals and balances itself. */
+    sealed interface OfHealing extends MetadataCommand {
+        @Override
+        default int neededVersion() {
+            return MetadataVersion.STORED_PROCEDURES;
+        }
+    }
+
+    /** Begins, redirects or cancels moves for the controller; each is decided by itself, in the order of the list. */
+    record MoveReplicas(List<PlannedMove> moves) implements OfHealing {
+        public MoveReplicas {
+            moves = List.copyOf(moves);
+        }
+    }
+
+    /**
+     * Stores what the controller sees of a broker, as {@link HealingState.Observed}.
+     *
+     * @param timeMs becomes the time of the broker's failure, or of a directory's, unless an earlier one is stored
+     */
+    record ObserveBroker(BrokerId broker, long timeMs, boolean isFilling, String obstacle) implements OfHealing {}
+
+    /** Announces a broker's maintenance until that time, or ends it with 0. */
+    record SetMaintenance(BrokerId broker, long untilMs) implements OfHealing {}
+
+    /** Orders that a broker leaves the cluster. An empty order takes that back. */
+    record RetireBroker(BrokerId broker, Optional<Retirement> order) implements OfHealing {}
 }

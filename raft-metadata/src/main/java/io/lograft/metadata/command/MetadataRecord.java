@@ -34,7 +34,12 @@ public sealed interface MetadataRecord {
     }
 
     /** Identity of the cluster and the version of commands and records that all voters know. */
-    record ClusterRecord(String clusterId, int metadataVersion) implements MetadataRecord {
+    record ClusterRecord(String clusterId, int metadataVersion, boolean healsByDefault) implements MetadataRecord {
+        /** A cluster that was founded before clusters could heal, or does not have that version yet. */
+        public ClusterRecord(String clusterId, int metadataVersion) {
+            this(clusterId, metadataVersion, false);
+        }
+
         @Override
         public String key() {
             return "cluster";
@@ -69,10 +74,35 @@ public sealed interface MetadataRecord {
             boolean fenced,
             boolean draining,
             long lastUnfencedEpoch,
-            List<BrokerAddress> kafkaAddresses)
+            List<BrokerAddress> kafkaAddresses,
+            HealingState healing)
             implements MetadataRecord {
         public BrokerRecord {
             kafkaAddresses = List.copyOf(kafkaAddresses);
+        }
+
+        /** A broker of which the controller has nothing to remember. */
+        public BrokerRecord(
+                BrokerId id,
+                long epoch,
+                UUID incarnation,
+                BrokerAddress address,
+                BrokerDirectories directories,
+                boolean fenced,
+                boolean draining,
+                long lastUnfencedEpoch,
+                List<BrokerAddress> kafkaAddresses) {
+            this(
+                    id,
+                    epoch,
+                    incarnation,
+                    address,
+                    directories,
+                    fenced,
+                    draining,
+                    lastUnfencedEpoch,
+                    kafkaAddresses,
+                    HealingState.NONE);
         }
 
         /** A broker that has not told of such listeners. */
@@ -187,6 +217,7 @@ public sealed interface MetadataRecord {
      * @param partitionEpoch rises with every change
      * @param lastUncleanEpoch the last leader epoch whose leader was chosen outside both sets, -1 for none
      * @param reassignment empty where the replicas stay as they are
+     * @param isPinned an operator chose its replicas, so the controller moves them only to heal or to decommission
      */
     record PartitionRecord(
             PartitionId id,
@@ -198,7 +229,8 @@ public sealed interface MetadataRecord {
             int leaderEpoch,
             int partitionEpoch,
             int lastUncleanEpoch,
-            Optional<Reassignment> reassignment)
+            Optional<Reassignment> reassignment,
+            boolean isPinned)
             implements MetadataRecord {
         /** In place of a leader's id: there is none. */
         public static final int NO_LEADER = -1;
@@ -208,6 +240,47 @@ public sealed interface MetadataRecord {
             isr = List.copyOf(isr);
             eligible = List.copyOf(eligible);
             lostMembers = List.copyOf(lostMembers);
+        }
+
+        /** A partition that is not pinned. */
+        public PartitionRecord(
+                PartitionId id,
+                List<ReplicaAssignment> replicas,
+                List<BrokerId> isr,
+                List<BrokerId> eligible,
+                List<LostMember> lostMembers,
+                int leader,
+                int leaderEpoch,
+                int partitionEpoch,
+                int lastUncleanEpoch,
+                Optional<Reassignment> reassignment) {
+            this(
+                    id,
+                    replicas,
+                    isr,
+                    eligible,
+                    lostMembers,
+                    leader,
+                    leaderEpoch,
+                    partitionEpoch,
+                    lastUncleanEpoch,
+                    reassignment,
+                    false);
+        }
+
+        public PartitionRecord pinned() {
+            return new PartitionRecord(
+                    id,
+                    replicas,
+                    isr,
+                    eligible,
+                    lostMembers,
+                    leader,
+                    leaderEpoch,
+                    partitionEpoch,
+                    lastUncleanEpoch,
+                    reassignment,
+                    true);
         }
 
         @Override

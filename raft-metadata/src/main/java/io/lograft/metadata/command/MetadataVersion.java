@@ -32,7 +32,8 @@ import java.util.Set;
  *       what else refers to {@link #KAFKA_PARITY}</td></tr>
  *   <tr><td>6</td><td>a new name and the epoch of a restored topic, the topics that a group writes to in
  *       transactions, the topic {@code __schemas}, ACLs on subjects, the schema registry of a mirror's source,
- *       and what else refers to {@link #STORED_PROCEDURES}</td></tr>
+ *       {@link MetadataCommand.OfHealing} with {@link HealingState}, {@link MoveReason} and pinned
+ *       partitions, the settings of balancing, and what else refers to {@link #STORED_PROCEDURES}</td></tr>
  * </table>
  */
 public final class MetadataVersion {

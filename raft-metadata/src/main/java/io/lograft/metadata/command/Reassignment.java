@@ -9,9 +9,16 @@ import java.util.List;
  *
  * @param target the replicas that it is to have, in their assignment order
  * @param added those of the target that it did not have before
- * @param throttleBytesPerSecond the most that a leader sends in all to added replicas that catch up; 0: no limit
+ * @param throttleBytesPerSecond the most that a leader sends in all to added replicas that catch up; 0 leaves it to the
+ *     brokers' own rate for copies
  */
-public record Reassignment(List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond) {
+public record Reassignment(
+        List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond, MoveReason reason) {
+    /** An operator's, as every reassignment is below metadata version 6. */
+    public Reassignment(List<BrokerId> target, List<BrokerId> added, long throttleBytesPerSecond) {
+        this(target, added, throttleBytesPerSecond, MoveReason.OPERATOR);
+    }
+
     public Reassignment {
         target = List.copyOf(target);
         added = List.copyOf(added);

@@ -3,6 +3,7 @@ package io.lograft.metadata.control;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataCommand.RegisterBroker;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -51,7 +52,8 @@ final class BrokerRegistration {
                 true,
                 false,
                 former.map(BrokerImage::lastUnfencedEpoch).orElse(-1L),
-                List.of());
+                List.of(),
+                former.map(known -> HealingChange.afterRestart(image, known)).orElse(HealingState.NONE));
         Decision settled = BrokerChange.settle(image, index, List.of(broker), Map.of());
         return new Decision(settled.records(), CommandReply.ok(new CommandReply.Registered(index)));
     }

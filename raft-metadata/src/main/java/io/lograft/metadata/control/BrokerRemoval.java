@@ -58,7 +58,7 @@ final class BrokerRemoval {
                 CommandReply.OK);
     }
 
-    private static List<String> replicasOf(ClusterImage image, BrokerId broker) {
+    static List<String> replicasOf(ClusterImage image, BrokerId broker) {
         List<String> held = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
             for (PartitionImage partition : topic.partitions()) {

@@ -2,8 +2,10 @@ package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
 import java.util.List;
@@ -41,10 +43,10 @@ public final class MetadataControl {
             case MetadataCommand.ReportDirectories report -> DirectoryChange.report(image, index, report);
             case MetadataCommand.AssignDirectories assign -> DirectoryChange.assign(image, assign);
             case MetadataCommand.CreateTopic create -> TopicChange.create(image, create);
-            case MetadataCommand.PlaceTopic place -> TopicChange.create(image, place);
+            case MetadataCommand.PlaceTopic place -> pinned(image, TopicChange.create(image, place));
             case MetadataCommand.PlacePartitions place ->
                 MirrorRules.checkNotMirrored(image, place.partitions().name())
-                        .orElseGet(() -> TopicChange.addPartitions(image, place));
+                        .orElseGet(() -> pinned(image, TopicChange.addPartitions(image, place)));
             case MetadataCommand.DeleteTopic delete -> TopicChange.delete(image, delete);
             case MetadataCommand.AddPartitions add ->
                 MirrorRules.checkNotMirrored(image, add.name()).orElseGet(() -> TopicChange.addPartitions(image, add));
@@ -64,7 +66,22 @@ public final class MetadataControl {
             case MetadataCommand.ReassignPartitions reassign ->
                 MissingReplicas.yieldTo(image, Reassignments.decide(image, reassign));
             case MetadataCommand.ElectLeaders elect -> LeaderElections.decide(image, elect);
+            case MetadataCommand.OfHealing healing -> HealingChange.decide(image, healing);
         };
+    }
+
+    /** Pins new partitions whose replicas a client has chosen. */
+    private static Decision pinned(ClusterImage image, Decision placed) {
+        if (image.metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+            return placed;
+        }
+        return new Decision(
+                placed.records().stream()
+                        .map(record -> record instanceof MetadataRecord.PartitionRecord partition
+                                ? partition.pinned()
+                                : record)
+                        .toList(),
+                placed.reply());
     }
 
     /** The reply that a command which adds partitions would get. Cheap, as it places no replicas. */
@@ -104,7 +121,12 @@ public final class MetadataControl {
     /** Whether this build knows the version is no matter here, as every voter has to decide the same. */
     private static Decision raise(ClusterImage image, MetadataCommand.RaiseMetadataVersion command) {
         return command.version() > image.metadataVersion()
-                ? new Decision(List.of(new ClusterRecord(image.clusterId(), command.version())), CommandReply.OK)
+                ? new Decision(
+                        List.of(new ClusterRecord(
+                                image.clusterId(),
+                                command.version(),
+                                image.healsByDefault() || command.isNewCluster())),
+                        CommandReply.OK)
                 : new Decision(List.of(), CommandReply.OK);
     }
 

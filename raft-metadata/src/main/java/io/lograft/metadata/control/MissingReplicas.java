@@ -4,6 +4,7 @@ import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PartitionTarget;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.image.ClusterImage;
@@ -65,7 +66,10 @@ public final class MissingReplicas {
         }
         if (!targets.isEmpty()) {
             long throttle = RuntimeSettings.joiningBytesPerSecond(image);
-            records.addAll(Reassignments.decide(image, new MetadataCommand.ReassignPartitions(targets, throttle, false))
+            records.addAll(Reassignments.decide(
+                            image,
+                            new MetadataCommand.ReassignPartitions(targets, throttle, false),
+                            MoveReason.MISSING_REPLICA)
                     .records());
         }
         return new Decision(records, CommandReply.OK);

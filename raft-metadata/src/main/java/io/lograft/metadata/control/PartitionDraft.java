@@ -4,6 +4,7 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.PartitionImage;
@@ -37,6 +38,7 @@ final class PartitionDraft {
     private int leader;
     private int leaderEpoch;
     private int lastUncleanEpoch;
+    private boolean isPinned;
 
     PartitionDraft(TopicImage topic, PartitionImage before) {
         this.topic = topic;
@@ -52,6 +54,7 @@ final class PartitionDraft {
         this.leader = before.leader();
         this.leaderEpoch = before.leaderEpoch();
         this.lastUncleanEpoch = before.lastUncleanEpoch();
+        this.isPinned = before.isPinned();
     }
 
     List<ReplicaAssignment> replicas() {
@@ -156,6 +159,11 @@ final class PartitionDraft {
         lastUncleanEpoch = leaderEpoch;
     }
 
+    /** An operator's own choice of replicas pins the partition, and a rebalance hands it back to the controller. */
+    void movedFor(MoveReason reason) {
+        isPinned = reason == MoveReason.OPERATOR || (isPinned && reason != MoveReason.REBALANCE);
+    }
+
     void stopLeader() {
         leader = PartitionRecord.NO_LEADER;
     }
@@ -217,7 +225,8 @@ final class PartitionDraft {
                 leaderEpoch,
                 partitionEpoch,
                 lastUncleanEpoch,
-                reassignment);
+                reassignment,
+                isPinned);
     }
 
     private List<BrokerId> inAssignmentOrder(Set<BrokerId> members) {

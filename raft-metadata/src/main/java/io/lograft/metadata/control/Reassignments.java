@@ -1,8 +1,10 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
-import io.lograft.metadata.command.PartitionTarget;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
@@ -35,32 +37,73 @@ final class Reassignments {
     private final ClusterImage image;
     private final LeaderChoice choice;
     private final PartitionDecisions changes;
-    private final long throttleBytesPerSecond;
 
-    private Reassignments(ClusterImage image, long throttleBytesPerSecond) {
+    private Reassignments(ClusterImage image) {
         this.image = image;
         this.choice = new LeaderChoice(image);
         this.changes = new PartitionDecisions(image);
-        this.throttleBytesPerSecond = throttleBytesPerSecond;
     }
 
+    /** An operator's reassignments. */
     static Decision decide(ClusterImage image, ReassignPartitions command) {
+        return decide(image, command, MoveReason.OPERATOR);
+    }
+
+    static Decision decide(ClusterImage image, ReassignPartitions command, MoveReason reason) {
         if (command.throttleBytesPerSecond() < 0) {
             return Decision.refused(
                     ErrorCode.INVALID_REQUEST,
                     "a throttle of " + command.throttleBytesPerSecond() + " bytes per second, must not be negative");
         }
-        Reassignments reassignments = new Reassignments(image, command.throttleBytesPerSecond());
-        Decision decision = reassignments.changes.decideAll(
-                command.targets(),
-                target -> reassignments.changes.decide(
-                        target.partition(),
-                        (code, why) -> CommandReply.refused(code, image.nameOf(target.partition()) + ": " + why),
-                        (topic, partition) -> reassignments.decide(target, topic, partition)));
+        Reassignments reassignments = new Reassignments(image);
+        Decision decision = reassignments.changes.decideAll(command.targets(), target -> {
+            Wish wish = new Wish(target.replicas(), List.of(), reason, command.throttleBytesPerSecond());
+            return reassignments.about(
+                    target.partition(), (topic, partition) -> reassignments.decide(wish, topic, partition));
+        });
         return command.validateOnly() ? new Decision(List.of(), decision.reply()) : decision;
     }
 
-    private CommandReply decide(PartitionTarget target, TopicImage topic, PartitionImage partition) {
+    /** The controller's reassignments. */
+    static Decision decide(ClusterImage image, MetadataCommand.MoveReplicas command) {
+        Reassignments reassignments = new Reassignments(image);
+        return reassignments.changes.decideAll(command.moves(), move -> {
+            Wish wish = new Wish(move.targetIds(), move.target(), move.reason(), move.throttleBytesPerSecond());
+            return reassignments.about(
+                    move.partition(),
+                    (topic, partition) -> partition.partitionEpoch() == move.partitionEpoch()
+                            ? reassignments.decide(wish, topic, partition)
+                            : CommandReply.refused(
+                                    ErrorCode.BUSY,
+                                    image.nameOf(move.partition()) + " has changed since its move was planned"));
+        });
+    }
+
+    /** Why the broker gets no new replica, as the rest of a sentence about it; empty if it may get one. */
+    static Optional<String> whyNoMore(BrokerImage broker) {
+        if (broker.isAvailableForMore()) {
+            return Optional.empty();
+        }
+        if (!broker.isAvailable()) {
+            return Optional.of(broker.fenced() ? "is fenced" : "is draining");
+        }
+        return Optional.of(broker.isRetiring() ? "is being decommissioned" : "has no log directory with room");
+    }
+
+    /**
+     * What is asked for one partition.
+     *
+     * @param replicas empty to cancel
+     * @param places the directories that were chosen for new replicas
+     */
+    private record Wish(
+            List<BrokerId> replicas, List<ReplicaAssignment> places, MoveReason reason, long throttleBytesPerSecond) {}
+
+    private CommandReply about(PartitionId id, PartitionDecisions.Part part) {
+        return changes.decide(id, (code, why) -> CommandReply.refused(code, image.nameOf(id) + ": " + why), part);
+    }
+
+    private CommandReply decide(Wish target, TopicImage topic, PartitionImage partition) {
         String name = topic.name() + "-" + partition.partition();
         boolean isCancelled = target.replicas().isEmpty();
         if (isCancelled && partition.reassignment().isEmpty()) {
@@ -79,7 +122,7 @@ final class Reassignments {
         List<BrokerId> added = target.replicas().stream()
                 .filter(broker -> !former.contains(broker))
                 .toList();
-        added.forEach(broker -> next.add(partition.replica(broker).orElseGet(() -> newReplica(broker))));
+        added.forEach(broker -> next.add(partition.replica(broker).orElseGet(() -> newReplica(broker, target))));
         if (next.size() > TopicRules.REPLICAS_MAX) {
             return CommandReply.refused(
                     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -89,8 +132,16 @@ final class Reassignments {
         }
         Optional<Reassignment> towards = isCancelled
                 ? Optional.empty()
-                : Optional.of(new Reassignment(target.replicas(), added, throttleBytesPerSecond));
-        return assign(name, new Change(topic, partition, next, towards));
+                : Optional.of(new Reassignment(
+                        target.replicas(),
+                        added,
+                        target.throttleBytesPerSecond(),
+                        storesReasons() ? target.reason() : MoveReason.OPERATOR));
+        return assign(name, new Change(topic, partition, next, towards), target.reason());
+    }
+
+    private boolean storesReasons() {
+        return image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
     }
 
     private Optional<CommandReply> checkReplicas(String name, PartitionImage partition, List<BrokerId> replicas) {
@@ -109,21 +160,23 @@ final class Reassignments {
                         ErrorCode.INELIGIBLE_REPLICA,
                         name + ": broker " + id + " has process.roles=controller, and holds no replicas"));
             }
-            if (!partition.isReplica(id) && !broker.isAvailableForMore()) {
-                String why = broker.fenced()
-                        ? " is fenced"
-                        : broker.draining() ? " is draining" : " has no log directory with room";
+            Optional<String> why = whyNoMore(broker);
+            if (!partition.isReplica(id) && why.isPresent()) {
                 return Optional.of(CommandReply.refused(
                         ErrorCode.INELIGIBLE_REPLICA,
-                        name + ": broker " + id + why + ", so no replica can be created there"));
+                        name + ": broker " + id + " " + why.get() + ", so no replica can be created there"));
             }
         }
         return Optional.empty();
     }
 
-    private ReplicaAssignment newReplica(BrokerId broker) {
-        return new ReplicaAssignment(
-                broker, BrokerChange.directoryFor(image.broker(broker).orElseThrow()));
+    private ReplicaAssignment newReplica(BrokerId id, Wish wish) {
+        BrokerImage broker = image.broker(id).orElseThrow();
+        return wish.places().stream()
+                .filter(place -> place.broker().equals(id) && place.directory().isAssigned())
+                .filter(place -> broker.isAvailable(place.directory()))
+                .findFirst()
+                .orElseGet(() -> new ReplicaAssignment(id, BrokerChange.directoryFor(broker)));
     }
 
     /**
@@ -149,7 +202,7 @@ final class Reassignments {
         }
     }
 
-    private CommandReply assign(String name, Change change) {
+    private CommandReply assign(String name, Change change, MoveReason reason) {
         PartitionImage partition = change.partition();
         PartitionDraft draft = new PartitionDraft(change.topic(), partition);
         boolean isSomeoneDropped = partition.replicaIds().stream().anyMatch(broker -> !change.isKept(broker));
@@ -175,6 +228,9 @@ final class Reassignments {
             leader = Optional.of(change.isKept(present) ? present : inSync.getFirst());
         }
         draft.assign(change.next(), change.towards(), leader);
+        if (storesReasons()) {
+            draft.movedFor(reason);
+        }
         choice.settle(change.topic(), draft);
         return changes.put(change.id(), draft.result());
     }

@@ -1,6 +1,7 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.BrokerDirectories;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
@@ -93,6 +94,7 @@ public final class Restoration {
                                 && partition.lastUncleanEpoch() < seconds);
     }
 
+    /** An order to retire the broker is dropped, because the operator may have taken it back since the backup. */
     private static BrokerImage fenced(BrokerImage broker, long index) {
         List<BrokerDirectories.Offline> offline = broker.directories().offline().stream()
                 .map(directory -> new BrokerDirectories.Offline(directory.id(), index))
@@ -100,7 +102,16 @@ public final class Restoration {
         BrokerDirectories directories =
                 new BrokerDirectories(broker.directories().usable(), List.of(), offline);
         return new BrokerImage(
-                broker.id(), index, broker.incarnation(), broker.address(), directories, true, false, index, List.of());
+                broker.id(),
+                index,
+                broker.incarnation(),
+                broker.address(),
+                directories,
+                true,
+                false,
+                index,
+                List.of(),
+                HealingState.NONE);
     }
 
     /** All replicas are in the in-sync set, as a broker reports only the logs that a set counts on. */
@@ -120,6 +131,7 @@ public final class Restoration {
                 Math.max(partition.leaderEpoch() + 1, epoch),
                 Math.max(partition.partitionEpoch() + 1, epoch),
                 partition.lastUncleanEpoch(),
-                partition.reassignment());
+                partition.reassignment(),
+                partition.isPinned());
     }
 }

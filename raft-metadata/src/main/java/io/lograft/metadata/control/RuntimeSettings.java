@@ -3,9 +3,11 @@ package io.lograft.metadata.control;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand.AlterSettings;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.BalanceSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -109,6 +111,9 @@ public final class RuntimeSettings {
                 .orElseGet(() -> changeable(kind).get(key));
         if (setting == null) {
             return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
+        }
+        if (BalanceSettingTable.has(key) && version < MetadataVersion.STORED_PROCEDURES) {
+            return Optional.of(TopicRules.tooNew("this change of " + key, MetadataVersion.STORED_PROCEDURES, version));
         }
         boolean isNew = switch (kind) {
             case GROUP -> setting.isNewInMetadata();

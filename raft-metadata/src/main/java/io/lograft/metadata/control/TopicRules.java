@@ -77,11 +77,15 @@ public final class TopicRules {
     /** Refuses what earlier builds refuse, as long as the cluster may have one. Old log entries then replay alike. */
     static Optional<CommandReply> checkVersion(String what, boolean needsKafkaParity, int metadataVersion) {
         return needsKafkaParity && metadataVersion < MetadataVersion.KAFKA_PARITY
-                ? Optional.of(CommandReply.refused(
-                        ErrorCode.INVALID_CONFIG,
-                        what + " needs metadata version " + MetadataVersion.KAFKA_PARITY + ", and the cluster has "
-                                + metadataVersion + ". Once all brokers run this version: lograft metadata upgrade"))
+                ? Optional.of(tooNew(what, MetadataVersion.KAFKA_PARITY, metadataVersion))
                 : Optional.empty();
+    }
+
+    static CommandReply tooNew(String what, int neededVersion, int metadataVersion) {
+        return CommandReply.refused(
+                ErrorCode.INVALID_CONFIG,
+                what + " needs metadata version " + neededVersion + ", and the cluster has " + metadataVersion
+                        + ". Once all brokers run this version: lograft metadata upgrade");
     }
 
     /** The minimum of in-sync replicas among settings that were checked before; the other value if it is not there. */

@@ -4,9 +4,12 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord.BrokerRecord;
 import io.lograft.model.BrokerId;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** A registered broker; the components are those of {@link BrokerRecord}. */
@@ -19,7 +22,8 @@ public record BrokerImage(
         boolean fenced,
         boolean draining,
         long lastUnfencedEpoch,
-        List<BrokerAddress> kafkaAddresses) {
+        List<BrokerAddress> kafkaAddresses,
+        HealingState healing) {
 
     static BrokerImage of(BrokerRecord record) {
         return new BrokerImage(
@@ -31,38 +35,98 @@ public record BrokerImage(
                 record.fenced(),
                 record.draining(),
                 record.lastUnfencedEpoch(),
-                record.kafkaAddresses());
+                record.kafkaAddresses(),
+                record.healing());
     }
 
     public BrokerRecord toRecord() {
         return new BrokerRecord(
-                id, epoch, incarnation, address, directories, fenced, draining, lastUnfencedEpoch, kafkaAddresses);
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories,
+                fenced,
+                draining,
+                lastUnfencedEpoch,
+                kafkaAddresses,
+                healing);
     }
 
     public BrokerImage withFenced() {
         return new BrokerImage(
-                id, epoch, incarnation, address, directories, true, draining, lastUnfencedEpoch, kafkaAddresses);
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories,
+                true,
+                draining,
+                lastUnfencedEpoch,
+                kafkaAddresses,
+                healing);
     }
 
     /** Its state after it was let in: not fenced, and this registration is the newest that ever was. */
     public BrokerImage withUnfenced() {
         return new BrokerImage(
-                id, epoch, incarnation, address, directories.letIn(), false, draining, epoch, kafkaAddresses);
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories.letIn(),
+                false,
+                draining,
+                epoch,
+                kafkaAddresses,
+                healing.returned(directories.offlineIds()));
     }
 
     public BrokerImage withDirectories(BrokerDirectories changed) {
         return new BrokerImage(
-                id, epoch, incarnation, address, changed, fenced, draining, lastUnfencedEpoch, kafkaAddresses);
+                id, epoch, incarnation, address, changed, fenced, draining, lastUnfencedEpoch, kafkaAddresses, healing);
     }
 
     public BrokerImage withDraining() {
         return new BrokerImage(
-                id, epoch, incarnation, address, directories, fenced, true, lastUnfencedEpoch, kafkaAddresses);
+                id, epoch, incarnation, address, directories, fenced, true, lastUnfencedEpoch, kafkaAddresses, healing);
     }
 
     public BrokerImage withKafkaAddresses(List<BrokerAddress> addresses) {
         return new BrokerImage(
-                id, epoch, incarnation, address, directories, fenced, draining, lastUnfencedEpoch, addresses);
+                id, epoch, incarnation, address, directories, fenced, draining, lastUnfencedEpoch, addresses, healing);
+    }
+
+    public BrokerImage withHealing(HealingState changed) {
+        return new BrokerImage(
+                id,
+                epoch,
+                incarnation,
+                address,
+                directories,
+                fenced,
+                draining,
+                lastUnfencedEpoch,
+                kafkaAddresses,
+                changed);
+    }
+
+    /** Its state once the controller has looked at it. A stored time that lies ahead came from a wrong clock. */
+    public BrokerImage observed(long timeMs, boolean isFilling, String obstacle) {
+        HealingState.Observed before = healing.observed();
+        Map<DirectoryId, Long> offline = new TreeMap<>();
+        directories
+                .offlineIds()
+                .forEach(directory -> offline.put(
+                        directory, Math.min(timeMs, before.offlineSinceMs().getOrDefault(directory, timeMs))));
+        long downSinceMs = before.downSinceMs() == 0 ? timeMs : Math.min(timeMs, before.downSinceMs());
+        return withHealing(
+                healing.with(new HealingState.Observed(fenced ? downSinceMs : 0, offline, isFilling, obstacle)));
+    }
+
+    /** True while it is being decommissioned or replaced. */
+    public boolean isRetiring() {
+        return healing.retirement().isPresent();
     }
 
     /** This registration. */
@@ -94,8 +158,8 @@ public record BrokerImage(
         return isAvailable() && directories.isUsable(directory) && directories.hasRoom(directory);
     }
 
-    /** True where it may get new replicas: it is available, and one of its directories takes records. */
+    /** True where it may get new replicas: it is available, stays, and one of its directories takes records. */
     public boolean isAvailableForMore() {
-        return isAvailable() && directories.hasRoom(DirectoryId.UNASSIGNED);
+        return isAvailable() && !isRetiring() && directories.hasRoom(DirectoryId.UNASSIGNED);
     }
 }

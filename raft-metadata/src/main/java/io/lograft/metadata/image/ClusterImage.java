@@ -26,8 +26,7 @@ import org.pcollections.TreePMap;
 public final class ClusterImage {
     private static final ClusterImage EMPTY = new ClusterImage(
             0,
-            "",
-            0,
+            new ClusterRecord("", 0),
             0,
             RemoteImage.EMPTY,
             TreePMap.empty(),
@@ -38,8 +37,7 @@ public final class ClusterImage {
             MirrorsImage.NONE);
 
     private final long index;
-    private final String clusterId;
-    private final int metadataVersion;
+    private final ClusterRecord cluster;
     private final long nextProducerId;
     private final RemoteImage remote;
     private final TreePMap<BrokerId, BrokerImage> brokers;
@@ -51,8 +49,7 @@ public final class ClusterImage {
 
     ClusterImage(
             long index,
-            String clusterId,
-            int metadataVersion,
+            ClusterRecord cluster,
             long nextProducerId,
             RemoteImage remote,
             TreePMap<BrokerId, BrokerImage> brokers,
@@ -62,8 +59,7 @@ public final class ClusterImage {
             TreePMap<String, AccessEntry> access,
             MirrorsImage mirrors) {
         this.index = index;
-        this.clusterId = clusterId;
-        this.metadataVersion = metadataVersion;
+        this.cluster = cluster;
         this.nextProducerId = nextProducerId;
         this.remote = remote;
         this.brokers = brokers;
@@ -90,12 +86,12 @@ public final class ClusterImage {
             throw new IllegalStateException("metadata index " + newIndex + " does not follow " + index);
         }
         ImageBatch batch = new ImageBatch(brokers, topicsById, topicIdsByName, settings, access, mirrors);
-        ClusterRecord cluster = new ClusterRecord(clusterId, metadataVersion);
+        ClusterRecord identity = cluster;
         ProducerIdsRecord producerIds = new ProducerIdsRecord(nextProducerId);
         RemoteImage stored = remote;
         for (MetadataRecord record : records) {
             switch (record) {
-                case ClusterRecord changed -> cluster = changed;
+                case ClusterRecord changed -> identity = changed;
                 case ProducerIdsRecord changed -> producerIds = changed;
                 case MetadataRecord.RemoteLogRecord changed -> stored = stored.with(changed);
                 case MetadataRecord.DeletedTopicRecord changed -> stored = stored.with(changed);
@@ -113,7 +109,7 @@ public final class ClusterImage {
                 case MetadataRecord.MirroringRecord changed -> batch.apply(changed);
             }
         }
-        return batch.finish(newIndex, cluster, producerIds, stored);
+        return batch.finish(newIndex, identity, producerIds, stored);
     }
 
     /** Index of the last log entry that is in this image; 0 for none. */
@@ -123,12 +119,17 @@ public final class ClusterImage {
 
     /** Empty while the cluster is not formed. */
     public String clusterId() {
-        return clusterId;
+        return cluster.clusterId();
     }
 
     /** The version of commands and records that are in use; 0 while the cluster is not formed. */
     public int metadataVersion() {
-        return metadataVersion;
+        return cluster.metadataVersion();
+    }
+
+    /** True for a cluster that was founded by a version that can heal. An upgraded one waits until it is told to. */
+    public boolean healsByDefault() {
+        return cluster.healsByDefault();
     }
 
     public long nextProducerId() {
@@ -293,8 +294,8 @@ public final class ClusterImage {
         for (BrokerImage broker : brokers.values()) {
             records.add(broker.toRecord());
         }
-        if (!clusterId.isEmpty()) {
-            records.add(new ClusterRecord(clusterId, metadataVersion));
+        if (!clusterId().isEmpty()) {
+            records.add(cluster);
         }
         records.addAll(mirrors.toRecords());
         if (nextProducerId != 0) {
@@ -315,8 +316,7 @@ public final class ClusterImage {
     public boolean equals(Object other) {
         return other instanceof ClusterImage that
                 && index == that.index
-                && clusterId.equals(that.clusterId)
-                && metadataVersion == that.metadataVersion
+                && cluster.equals(that.cluster)
                 && nextProducerId == that.nextProducerId
                 && remote.equals(that.remote)
                 && brokers.equals(that.brokers)
@@ -328,13 +328,13 @@ public final class ClusterImage {
 
     @Override
     public int hashCode() {
-        return Long.hashCode(index) * 31 + clusterId.hashCode();
+        return Long.hashCode(index) * 31 + cluster.hashCode();
     }
 
     /** A summary for logs. */
     @Override
     public String toString() {
-        return "image " + index + " of cluster '" + clusterId + "': " + brokers.size() + " brokers, " + topicCount()
+        return "image " + index + " of cluster '" + clusterId() + "': " + brokers.size() + " brokers, " + topicCount()
                 + " topics";
     }
 }

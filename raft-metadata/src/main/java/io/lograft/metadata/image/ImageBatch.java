@@ -124,8 +124,7 @@ final class ImageBatch {
         }
         return new ClusterImage(
                 index,
-                cluster.clusterId(),
-                cluster.metadataVersion(),
+                cluster,
                 producerIds.nextProducerId(),
                 remote,
                 brokers,

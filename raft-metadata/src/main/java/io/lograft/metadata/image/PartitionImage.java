@@ -21,7 +21,34 @@ public record PartitionImage(
         int leaderEpoch,
         int partitionEpoch,
         int lastUncleanEpoch,
-        Optional<Reassignment> reassignment) {
+        Optional<Reassignment> reassignment,
+        boolean isPinned) {
+
+    /** A partition that is not pinned. */
+    public PartitionImage(
+            int partition,
+            List<ReplicaAssignment> replicas,
+            List<BrokerId> isr,
+            List<BrokerId> eligible,
+            List<LostMember> lostMembers,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            int lastUncleanEpoch,
+            Optional<Reassignment> reassignment) {
+        this(
+                partition,
+                replicas,
+                isr,
+                eligible,
+                lostMembers,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                lastUncleanEpoch,
+                reassignment,
+                false);
+    }
 
     static PartitionImage of(PartitionRecord record) {
         return new PartitionImage(
@@ -34,7 +61,8 @@ public record PartitionImage(
                 record.leaderEpoch(),
                 record.partitionEpoch(),
                 record.lastUncleanEpoch(),
-                record.reassignment());
+                record.reassignment(),
+                record.isPinned());
     }
 
     public PartitionRecord toRecord(TopicId topic) {
@@ -48,7 +76,8 @@ public record PartitionImage(
                 leaderEpoch,
                 partitionEpoch,
                 lastUncleanEpoch,
-                reassignment);
+                reassignment,
+                isPinned);
     }
 
     public boolean hasLeader() {

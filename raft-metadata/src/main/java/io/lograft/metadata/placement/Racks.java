@@ -14,7 +14,7 @@ import java.util.function.Function;
  *
  * @param <B> the id of a broker
  */
-record Racks<B>(Function<B, String> rackOf) {
+public record Racks<B>(Function<B, String> rackOf) {
 
     static Racks<Integer> of(Map<Integer, String> racks) {
         return new Racks<>(broker -> racks.getOrDefault(broker, ""));
@@ -26,7 +26,7 @@ record Racks<B>(Function<B, String> rackOf) {
     }
 
     /** How many fewer replicas share a rack with one that moves. The rule asks for the move above 0, and bars it below. */
-    int gain(List<B> replicas, B from, B to) {
+    public int gain(List<B> replicas, B from, B to) {
         return rackOf.apply(from).equals(rackOf.apply(to)) ? 0 : count(replicas, from) - 1 - count(replicas, to);
     }
 
@@ -52,7 +52,8 @@ record Racks<B>(Function<B, String> rackOf) {
                 .toList();
     }
 
-    private int count(List<B> replicas, B broker) {
+    /** How many of these replicas are in the broker's rack. */
+    public int count(List<B> replicas, B broker) {
         String rack = rackOf.apply(broker);
         int count = 0;
         for (B replica : replicas) {

@@ -22,9 +22,11 @@ import java.util.Map;
 public final class TopicPlacement {
     private TopicPlacement() {}
 
-    /** Brokers that may get replicas: those that live and do not drain, in the order of their ids. */
+    /** Brokers that may get replicas: those that live and neither drain nor retire, in the order of their ids. */
     public static List<BrokerImage> candidates(ClusterImage image) {
-        return image.replicaBrokers().stream().filter(BrokerImage::isAvailable).toList();
+        return image.replicaBrokers().stream()
+                .filter(broker -> broker.isAvailable() && !broker.isRetiring())
+                .toList();
     }
 
     /**

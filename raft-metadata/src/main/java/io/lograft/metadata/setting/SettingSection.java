@@ -10,6 +10,7 @@ public enum SettingSection {
     REMOTE("Remote storage"),
     RECORDS("Records"),
     REPLICATION("Replication"),
+    BALANCE("Healing and balancing"),
     GROUPS("Consumer groups"),
     TRANSACTIONS("Transactions"),
     QUEUES("Queues"),

@@ -64,6 +64,7 @@ public final class SettingTable {
             case REMOTE -> RemoteSettingTable.ROWS;
             case RECORDS -> RecordSettingTable.ROWS;
             case REPLICATION -> ReplicationSettingTable.ROWS;
+            case BALANCE -> BalanceSettingTable.ROWS;
             case GROUPS -> GroupSettingTable.ROWS;
             case TRANSACTIONS -> TransactionSettingTable.ROWS;
             case QUEUES -> QueueSettingTable.ROWS;

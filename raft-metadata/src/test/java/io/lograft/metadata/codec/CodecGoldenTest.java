@@ -28,11 +28,14 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PartitionTarget;
+import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicLink;
@@ -59,6 +62,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -127,7 +131,10 @@ final class CodecGoldenTest {
 
     @Test
     void everyKindIsInTheGoldenFile() {
-        assertThat(kinds(commands())).isEqualTo(Set.of(MetadataCommand.class.getPermittedSubclasses()));
+        assertThat(kinds(commands()))
+                .isEqualTo(Stream.of(MetadataCommand.class.getPermittedSubclasses())
+                        .flatMap(kind -> kind.isSealed() ? Stream.of(kind.getPermittedSubclasses()) : Stream.of(kind))
+                        .collect(Collectors.toSet()));
         Set<Class<?>> records = kinds(records());
         for (Class<?> kind : MetadataRecord.class.getPermittedSubclasses()) {
             assertThat(records).anyMatch(kind::isAssignableFrom);
@@ -272,6 +279,12 @@ final class CodecGoldenTest {
                 new MetadataCommand.AssignDirectories(REF, List.of(new DirectoryAssignment(PARTITION, DIRECTORY))),
                 new MetadataCommand.RaiseMetadataVersion(2),
                 new MetadataCommand.AddMissingReplicas(),
+                new MetadataCommand.MoveReplicas(List.of(new PlannedMove(
+                        PARTITION, 9, List.of(new ReplicaAssignment(REF.id(), DIRECTORY)), MoveReason.RACKS, 300))),
+                new MetadataCommand.ObserveBroker(REF.id(), 1_000, true, "no room"),
+                new MetadataCommand.SetMaintenance(REF.id(), 2_000),
+                new MetadataCommand.RetireBroker(
+                        REF.id(), Optional.of(new Retirement(Optional.of(new BrokerId(0)), true, 300))),
                 new MetadataCommand.ChangeTopics(List.of(
                         new MetadataCommand.AddPartitions("orders", 12, -6),
                         new MetadataCommand.AddPartitions("billing", 2, 3))),

@@ -160,6 +160,7 @@ public final class MetadataInvariants {
     private static void checkReplicas(
             Supplier<String> what, MetadataCommand command, PartitionImage before, PartitionImage after) {
         boolean isAsked = command instanceof MetadataCommand.ReassignPartitions
+                || command instanceof MetadataCommand.MoveReplicas
                 || command instanceof MetadataCommand.AddMissingReplicas;
         if (!before.replicaIds().equals(after.replicaIds()) && !isAsked) {
             assertThat(before.reassignment().map(Reassignment::target)).as(what).contains(after.replicaIds());

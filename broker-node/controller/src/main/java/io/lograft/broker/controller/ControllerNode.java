@@ -110,7 +110,8 @@ public final class ControllerNode implements AutoCloseable {
         this.quorumService = new QuorumServiceApi(self, loop, changes, announcer, this::running, this::prepare);
     }
 
-    private CompletableFuture<CommandReply> submit(MetadataCommand command) {
+    /** Commits a command of the controller itself. It is refused unless this broker is the controller. */
+    public CompletableFuture<CommandReply> submit(MetadataCommand command) {
         MetadataQuorum running = quorum;
         return running == null
                 ? CompletableFuture.completedFuture(

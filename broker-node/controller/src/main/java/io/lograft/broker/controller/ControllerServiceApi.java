@@ -237,6 +237,10 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.HandOverLeadership handOver -> false;
             case MetadataCommand.RaiseMetadataVersion raise -> true;
             case MetadataCommand.AddMissingReplicas add -> false;
+            case MetadataCommand.MoveReplicas move -> false;
+            case MetadataCommand.ObserveBroker observe -> false;
+            case MetadataCommand.SetMaintenance maintenance -> true;
+            case MetadataCommand.RetireBroker retire -> true;
             case MetadataCommand.ForgetBroker forget -> true;
             case MetadataCommand.AnnounceKafkaAddresses announce -> true;
             case MetadataCommand.ElectLeaders elect -> true;

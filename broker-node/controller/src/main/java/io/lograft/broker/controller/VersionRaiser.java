@@ -49,7 +49,7 @@ final class VersionRaiser {
             return;
         }
         if (isFounder) {
-            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+            controller.submitOrWarn(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST, true));
         } else if (!isOffered) {
             isOffered = true;
             LOG.warn(

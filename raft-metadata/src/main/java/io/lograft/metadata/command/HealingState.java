@@ -1,0 +1,54 @@
+package io.lograft.metadata.command;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What the controller must remember of a broker to heal and balance the cluster. It is in the metadata, so a new
+ * controller continues where the last one stopped. Times are milliseconds since 1970.
+ *
+ * @param maintenanceUntilMs the broker does not count as dead before this time; 0 for no maintenance
+ */
+public record HealingState(Observed observed, long maintenanceUntilMs, Optional<Retirement> retirement) {
+    /** The state of every broker below metadata version 6. */
+    public static final HealingState NONE = new HealingState(Observed.NOTHING, 0, Optional.empty());
+
+    /**
+     * The part that the controller writes by itself.
+     *
+     * @param downSinceMs when the controller first saw the broker fenced; 0 while it is live
+     * @param offlineSinceMs the same for each log directory that is offline
+     * @param isFilling the broker is new, and does not have its share of the replicas yet
+     * @param obstacle why replicas that must leave the broker cannot; empty if nothing is in the way
+     */
+    public record Observed(
+            long downSinceMs, Map<DirectoryId, Long> offlineSinceMs, boolean isFilling, String obstacle) {
+        public static final Observed NOTHING = new Observed(0, Map.of(), false, "");
+
+        public Observed {
+            offlineSinceMs = Collections.unmodifiableSortedMap(new TreeMap<>(offlineSinceMs));
+        }
+    }
+
+    public HealingState with(Observed changed) {
+        return new HealingState(changed, maintenanceUntilMs, retirement);
+    }
+
+    public HealingState withMaintenanceUntil(long untilMs) {
+        return new HealingState(observed, untilMs, retirement);
+    }
+
+    public HealingState withRetirement(Optional<Retirement> changed) {
+        return new HealingState(observed, maintenanceUntilMs, changed);
+    }
+
+    /** The state once the broker is live again. A later failure gets the whole waiting time. */
+    public HealingState returned(List<DirectoryId> stillOffline) {
+        Map<DirectoryId, Long> offline = new TreeMap<>(observed.offlineSinceMs());
+        offline.keySet().retainAll(stillOffline);
+        return with(new Observed(0, offline, observed.isFilling(), observed.obstacle()));
+    }
+}

@@ -1,0 +1,88 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.Retirement;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Decides the commands by which a cluster heals and balances itself. */
+final class HealingChange {
+    private HealingChange() {}
+
+    static Decision decide(ClusterImage image, MetadataCommand.OfHealing command) {
+        return switch (command) {
+            case MetadataCommand.MoveReplicas move -> Reassignments.decide(image, move);
+            case MetadataCommand.ObserveBroker seen ->
+                about(
+                        image,
+                        seen.broker(),
+                        broker -> change(broker, broker.observed(seen.timeMs(), seen.isFilling(), seen.obstacle())));
+            case MetadataCommand.SetMaintenance set ->
+                about(
+                        image,
+                        set.broker(),
+                        broker -> change(
+                                broker, broker.withHealing(broker.healing().withMaintenanceUntil(set.untilMs()))));
+            case MetadataCommand.RetireBroker retire ->
+                about(image, retire.broker(), broker -> retire(image, broker, retire.order()));
+        };
+    }
+
+    /** A decommissioned broker that is empty and starts again is an ordinary broker, unless it is to be forgotten. */
+    static HealingState afterRestart(ClusterImage image, BrokerImage former) {
+        boolean isOver =
+                former.healing().retirement().filter(order -> !order.forgets()).isPresent()
+                        && BrokerRemoval.replicasOf(image, former.id()).isEmpty();
+        return isOver ? former.healing().withRetirement(Optional.empty()) : former.healing();
+    }
+
+    private static Decision retire(ClusterImage image, BrokerImage broker, Optional<Retirement> order) {
+        Optional<BrokerId> successor = order.flatMap(Retirement::successor);
+        boolean isRepeated = successor.equals(broker.healing().retirement().flatMap(Retirement::successor));
+        return successor
+                .filter(id -> !isRepeated)
+                .flatMap(id -> checkSuccessor(image, broker, id))
+                .orElseGet(
+                        () -> change(broker, broker.withHealing(broker.healing().withRetirement(order))));
+    }
+
+    private static Optional<Decision> checkSuccessor(ClusterImage image, BrokerImage old, BrokerId id) {
+        BrokerImage successor = image.broker(id).orElse(null);
+        if (successor == null) {
+            return Optional.of(Decision.refused(
+                    ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id + "; start it first"));
+        }
+        if (id.equals(old.id())) {
+            return Optional.of(Decision.refused(ErrorCode.INVALID_REQUEST, "broker " + id + " cannot replace itself"));
+        }
+        for (BrokerImage other : image.brokers().values()) {
+            if (other.healing().retirement().flatMap(Retirement::successor).equals(Optional.of(id))) {
+                return Optional.of(Decision.refused(
+                        ErrorCode.UNSAFE_CHANGE, "broker " + id + " is still replacing broker " + other.id()));
+            }
+        }
+        Optional<String> unfit = image.isControllerOnly(id) && !image.isControllerOnly(old.id())
+                ? Optional.of("has process.roles=controller")
+                : Reassignments.whyNoMore(successor);
+        return unfit.map(why -> Decision.refused(
+                ErrorCode.INELIGIBLE_REPLICA,
+                "broker " + id + " " + why + ", so it cannot replace broker " + old.id()));
+    }
+
+    private static Decision about(ClusterImage image, BrokerId id, Function<BrokerImage, Decision> decide) {
+        return image.broker(id)
+                .map(decide)
+                .orElseGet(() -> Decision.refused(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id));
+    }
+
+    private static Decision change(BrokerImage before, BrokerImage after) {
+        return new Decision(after.equals(before) ? List.of() : List.of(after.toRecord()), CommandReply.OK);
+    }
+}

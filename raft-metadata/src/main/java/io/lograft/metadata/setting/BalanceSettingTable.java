@@ -1,0 +1,48 @@
+package io.lograft.metadata.setting;
+
+import static io.lograft.metadata.setting.AllowedValues.oneOf;
+import static io.lograft.metadata.setting.NumberRange.ints;
+import static io.lograft.metadata.setting.NumberRange.longsFrom;
+import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
+
+import java.time.Duration;
+
+/** The settings of healing and balancing. The metadata hold them from version 6 on. */
+public final class BalanceSettingTable {
+    static final SettingRows ROWS = new SettingRows(SettingSection.BALANCE);
+
+    public static final Setting<String> MODE = ROWS.broker("balance.mode", oneOf("off", "advise", "heal", "even"))
+            .changes(AT_RUN_TIME)
+            .described("What the controller does by itself. With heal, it replaces dead replicas, relieves full disks,"
+                    + " repairs racks and fills new brokers. With even, it also evens out load. With advise, it only"
+                    + " shows what heal would do. The default is heal in a new cluster, and advise in one that was"
+                    + " upgraded from 0.3.0 or earlier. The controller's value applies.");
+
+    public static final Setting<Duration> DEAD_AFTER = ROWS.broker(
+                    "balance.dead.after.ms", millis(1_000, 31_536_000_000L))
+            .byDefault(900_000)
+            .changes(AT_RUN_TIME)
+            .described("A broker or a log directory that is down for this long counts as dead. A broker that shut"
+                    + " down cleanly gets four times as long. A new broker is filled after a third of this time. The"
+                    + " controller's value applies.");
+
+    public static final Setting<Integer> DISK_PERCENT = ROWS.broker("balance.disk.max.percent", ints(10, 100))
+            .byDefault(80)
+            .changes(AT_RUN_TIME)
+            .described("Replicas move off a disk that is fuller than this, until it is 5 points below. Healing may"
+                    + " fill a disk halfway from here to 100 percent. The controller's value applies.");
+
+    public static final Setting<Long> COPY_RATE = ROWS.broker("balance.copy.bytes.per.second", longsFrom(1_000))
+            .byDefault(50_000_000)
+            .changes(AT_RUN_TIME)
+            .described("How fast this broker sends old records to replicas that catch up, and how fast it receives"
+                    + " them. New records do not count. The broker sends more slowly while its commits are slow.");
+
+    private BalanceSettingTable() {}
+
+    /** True for the broker key of one of these settings. */
+    public static boolean has(String key) {
+        return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
+    }
+}
