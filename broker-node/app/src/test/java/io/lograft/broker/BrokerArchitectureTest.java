@@ -25,9 +25,10 @@ final class BrokerArchitectureTest {
     private static final String ROOT = "io.lograft.broker.";
 
     /** The packages that decide. The simulator runs them, so they use no thread, clock, file or socket. */
-    private static final String[] PURE = packages("invariant log.state log.retention validation replica participant"
-            + " host.life cluster.session group group.classic group.consumer group.share group.assign transaction queue"
-            + " queue.redrive remote mirror dump.format");
+    private static final String[] PURE =
+            packages("invariant balance log.state log.retention validation replica participant"
+                    + " host.life cluster.session group group.classic group.consumer group.share group.assign transaction queue"
+                    + " queue.redrive remote mirror dump.format");
 
     /** The cores that share a package with their shells. */
     private static final DescribedPredicate<JavaClass> CORES_OF_THE_CONTROLLER = DescribedPredicate.describe(

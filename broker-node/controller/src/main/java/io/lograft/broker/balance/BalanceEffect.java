@@ -1,0 +1,21 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicPartition;
+
+/** What the {@link Balancer} wants done. An effect that fails needs no answer, as the next round finds the state unchanged. */
+public sealed interface BalanceEffect {
+    /** A change of the metadata. */
+    record Submit(MetadataCommand command) implements BalanceEffect {}
+
+    /** Moves a replica to another log directory of its broker. */
+    record MoveToDisk(TopicPartition partition, BrokerId broker, DirectoryId directory) implements BalanceEffect {}
+
+    /** Gives a broker a vote in the metadata quorum. */
+    record AddVoter(BrokerId broker) implements BalanceEffect {}
+
+    /** Takes a broker's vote away. */
+    record RemoveVoter(BrokerId broker) implements BalanceEffect {}
+}

@@ -1,0 +1,115 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What one controller has seen since its election. Nothing here is needed for safety: a new controller starts with an
+ * empty memory, and only waits longer before it makes an optional move.
+ */
+final class BalanceMemory {
+    /** Load is evened out by its average over about this time, and only once it was watched for as long. */
+    static final long AVERAGE_MS = 30 * 60_000;
+
+    /** A partition that has moved is not moved for balance again within this time. */
+    static final long REST_MS = 60 * 60_000;
+
+    private final long beganMs;
+    private final Map<BrokerId, BrokerReport> reports = new HashMap<>();
+    private final Map<BrokerId, Long> reportedMs = new HashMap<>();
+    private final Map<PartitionId, BrokerReport.Rates> averages = new HashMap<>();
+    private final Map<BrokerId, Presence> presences = new HashMap<>();
+    private final Map<PartitionId, Long> movedMs = new HashMap<>();
+    private final Set<DirectoryId> relieved = new HashSet<>();
+    private boolean isEvening;
+
+    /** A broker has been available under one registration since that time, or unavailable. */
+    private record Presence(boolean isAvailable, long epoch, long sinceMs) {}
+
+    BalanceMemory(long nowMs) {
+        beganMs = nowMs;
+    }
+
+    long beganMs() {
+        return beganMs;
+    }
+
+    void reported(BrokerId broker, BrokerReport report, long nowMs) {
+        reports.put(broker, report);
+        Long beforeMs = reportedMs.put(broker, nowMs);
+        double passedMs = beforeMs == null ? 0 : Math.max(0, nowMs - beforeMs);
+        // At first this is a plain mean, so that the first report does not weigh for the rest of the half hour.
+        double weight = Math.min(1, passedMs / Math.clamp(nowMs - beganMs, 1, AVERAGE_MS));
+        report.rates()
+                .forEach((partition, rates) -> averages.merge(
+                        partition,
+                        rates,
+                        (average, now) -> new BrokerReport.Rates(
+                                average.written() + weight * (now.written() - average.written()),
+                                average.read() + weight * (now.read() - average.read()))));
+    }
+
+    /** Follows the brokers and the moves, and drops what is gone. */
+    void observe(ClusterImage image, long nowMs) {
+        Stream.of(reports, reportedMs, presences)
+                .forEach(known -> known.keySet().retainAll(image.brokers().keySet()));
+        averages.keySet().removeIf(partition -> image.topic(partition.topic()).isEmpty());
+        movedMs.values().removeIf(timeMs -> timeMs <= nowMs - REST_MS);
+        for (BrokerImage broker : image.brokers().values()) {
+            Presence before = presences.get(broker.id());
+            if (before == null
+                    || before.isAvailable() != broker.isAvailable()
+                    || (broker.isAvailable() && before.epoch() != broker.epoch())) {
+                presences.put(broker.id(), new Presence(broker.isAvailable(), broker.epoch(), nowMs));
+            }
+        }
+    }
+
+    BrokerReport report(BrokerId broker) {
+        return reports.getOrDefault(broker, BrokerReport.NONE);
+    }
+
+    BrokerReport.Rates averageRates(PartitionId partition) {
+        return averages.getOrDefault(partition, BrokerReport.Rates.NONE);
+    }
+
+    /** Since when the broker has been available, or has not been. */
+    long unchangedSinceMs(BrokerId broker) {
+        Presence presence = presences.get(broker);
+        return presence == null ? beganMs : presence.sinceMs();
+    }
+
+    void moved(PartitionId partition, long nowMs) {
+        movedMs.put(partition, nowMs);
+    }
+
+    boolean isResting(PartitionId partition) {
+        return movedMs.containsKey(partition);
+    }
+
+    /** The directories that have passed the upper limit, and are not below the lower one yet. The caller changes it. */
+    Set<DirectoryId> relieved() {
+        return relieved;
+    }
+
+    /** True from when the load was found uneven until it is as even as it gets. */
+    boolean isEvening() {
+        return isEvening;
+    }
+
+    void beginEvening() {
+        isEvening = true;
+    }
+
+    void endEvening() {
+        isEvening = false;
+    }
+}

@@ -1,0 +1,109 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.setting.BalanceSettingTable;
+import io.lograft.metadata.setting.Setting;
+import io.lograft.model.BrokerId;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The settings of healing and balancing, and the times and limits that follow from them.
+ *
+ * @param diskPercent replicas leave a disk that is fuller
+ */
+public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long copyBytesPerSecond) {
+    private static final long LISTEN_MS_MAX = 120_000;
+    private static final int CLEAN_STOP_FACTOR = 4;
+    private static final int SETTLE_DIVISOR = 3;
+    private static final int RELIEF_POINTS = 5;
+
+    /** What the controller does without being asked. It carries out an operator's orders in every mode. */
+    public enum Mode {
+        OFF,
+        ADVISE,
+        HEAL,
+        EVEN;
+
+        public boolean heals() {
+            return this == HEAL || this == EVEN;
+        }
+
+        /** The value of {@code balance.mode}. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The settings of one broker. Its values in the metadata come first, then those for all brokers, then its file.
+     *
+     * @param configured the plain value that the broker was started with
+     */
+    public static BalanceSettings of(
+            ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
+        Function<Setting<?>, Optional<String>> text = setting -> Stream.of(
+                        SettingsOwner.broker(broker), SettingsOwner.ALL_BROKERS)
+                .flatMap(owner -> Stream.ofNullable(image.settings(owner).get(setting.key())))
+                .findFirst()
+                .or(() -> configured.apply(setting))
+                .or(setting::defaultText);
+        Mode mode = text.apply(BalanceSettingTable.MODE)
+                .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
+                .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);
+        return new BalanceSettings(
+                mode.heals() && image.metadataVersion() < MetadataVersion.STORED_PROCEDURES ? Mode.ADVISE : mode,
+                read(BalanceSettingTable.DEAD_AFTER, text).toMillis(),
+                read(BalanceSettingTable.DISK_PERCENT, text),
+                read(BalanceSettingTable.COPY_RATE, text));
+    }
+
+    private static <T> T read(Setting<T> setting, Function<Setting<?>, Optional<String>> text) {
+        return setting.read(text.apply(setting).orElseThrow());
+    }
+
+    BalanceSettings withMode(Mode other) {
+        return new BalanceSettings(other, deadAfterMs, diskPercent, copyBytesPerSecond);
+    }
+
+    /** How long a broker may be down. Somebody stopped one that shut down cleanly, and probably starts it again. */
+    long downMsMax(BrokerImage broker) {
+        return broker.isStoppedOrderly() ? CLEAN_STOP_FACTOR * deadAfterMs : deadAfterMs;
+    }
+
+    /** How long a new controller waits for the brokers before it takes any of them for dead. */
+    long listenMs() {
+        return Math.min(LISTEN_MS_MAX, deadAfterMs);
+    }
+
+    /** How long a broker must be up before it is filled, or away before the moves to it are redirected. */
+    long settleMs() {
+        return deadAfterMs / SETTLE_DIVISOR;
+    }
+
+    /** The share of a disk above which it is relieved. */
+    double fullShare() {
+        return diskPercent / 100.0;
+    }
+
+    /** Relief ends here, and optional moves fill a disk up to here. The gap keeps a disk from hovering at one limit. */
+    double relievedShare() {
+        return (diskPercent - RELIEF_POINTS) / 100.0;
+    }
+
+    /** Healing fills a disk up to here, as a missing replica is worse than a well-filled disk. */
+    double healingShare() {
+        return (fullShare() + 1) / 2;
+    }
+
+    /** A move gives up a disk that has grown beyond this while it copied. */
+    double abandonShare(MoveReason reason) {
+        return reason.isOptional() && reason != MoveReason.REBALANCE ? fullShare() : (healingShare() + 1) / 2;
+    }
+}

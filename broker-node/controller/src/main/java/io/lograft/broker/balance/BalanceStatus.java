@@ -1,0 +1,115 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What one round of the controller found and decided.
+ *
+ * @param notes sentences about the whole cluster
+ * @param brokers those about which there is something to say
+ * @param holdups the partitions that should move and do not, by the cause
+ */
+public record BalanceStatus(
+        BalanceSettings settings,
+        List<String> notes,
+        List<BrokerOutlook> brokers,
+        List<Move> moves,
+        Map<MoveHoldup, List<TopicPartition>> holdups) {
+
+    /**
+     * A move that is under way, or that the controller advises.
+     *
+     * @param secondsLeft at the full rate, which it shares with the other copies to the same broker
+     * @param waitsFor a broker of the target that is down or drained
+     */
+    public record Move(
+            TopicPartition partition,
+            List<BrokerId> from,
+            List<BrokerId> to,
+            MoveReason reason,
+            boolean isAdvice,
+            long bytesLeft,
+            long secondsLeft,
+            Optional<BrokerId> waitsFor) {
+
+        private static Move of(PlannedPartition partition, BalanceSettings settings, boolean isAdvice) {
+            long rate = partition.throttleBytesPerSecond() > 0
+                    ? partition.throttleBytesPerSecond()
+                    : settings.copyBytesPerSecond();
+            List<PlannedPartition.Replica> arriving = partition.replicas().stream()
+                    .filter(replica ->
+                            replica.isArriving() && partition.target().contains(replica.broker()))
+                    .toList();
+            return new Move(
+                    partition.name(),
+                    partition.image().formerReplicas().stream()
+                            .map(ReplicaAssignment::broker)
+                            .toList(),
+                    partition.target().stream().map(PlannedBroker::id).toList(),
+                    partition.reason(),
+                    isAdvice,
+                    arriving.stream().mapToLong(partition::lackingBytes).sum(),
+                    Math.ceilDiv(
+                            arriving.stream()
+                                    .mapToLong(replica -> replica.broker().arrivingBytes())
+                                    .max()
+                                    .orElse(0),
+                            rate),
+                    partition.target().stream()
+                            .filter(broker -> !broker.image().isAvailable())
+                            .map(PlannedBroker::id)
+                            .findFirst());
+        }
+    }
+
+    /** The status of a round. {@code advice} is what the mode heal would make of the same cluster. */
+    static BalanceStatus of(Layout layout, Optional<Layout> advice, List<BrokerId> voters) {
+        BalanceSettings settings = layout.settings();
+        Map<PartitionId, Move> moves = new LinkedHashMap<>();
+        layout.partitions().stream()
+                .filter(partition -> partition.isMoving()
+                        ? !partition.isCancelled()
+                        : partition.move().isPresent())
+                .forEach(partition -> moves.put(partition.id(), Move.of(partition, settings, false)));
+        advice.ifPresent(advised -> advised.partitions().stream()
+                .filter(partition -> !partition.isMoving() && partition.move().isPresent())
+                .forEach(partition -> moves.putIfAbsent(partition.id(), Move.of(partition, settings, true))));
+        List<String> notes = new ArrayList<>(layout.notes());
+        if (layout.situation().image().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+            notes.add("the cluster can heal once you have run lograft metadata upgrade");
+        }
+        return new BalanceStatus(
+                settings,
+                notes,
+                layout.brokers().stream()
+                        .flatMap(broker -> BrokerOutlook.of(layout, broker, voters).stream())
+                        .toList(),
+                List.copyOf(moves.values()),
+                layout.holdups());
+    }
+
+    /** The moves that are under way. */
+    public Stream<Move> underWay() {
+        return moves.stream().filter(move -> !move.isAdvice());
+    }
+
+    /** How many partitions cannot be healed or decommissioned unless somebody acts. */
+    public long blockedCount() {
+        return holdups.entrySet().stream()
+                .filter(held -> held.getKey().isBlocking())
+                .flatMap(held -> held.getValue().stream())
+                .distinct()
+                .count();
+    }
+}

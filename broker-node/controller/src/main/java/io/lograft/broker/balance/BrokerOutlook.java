@@ -1,0 +1,94 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.Retirement;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the controller makes of a broker that is down, in maintenance, retiring or being filled.
+ *
+ * @param downSinceMs 0 for a live broker
+ * @param deadAtMs from when on it counts as dead; 0 for a live broker
+ * @param text what happens to it and when, as the rest of a sentence about it
+ */
+public record BrokerOutlook(BrokerId broker, long downSinceMs, long deadAtMs, HealingState state, String text) {
+
+    static Optional<BrokerOutlook> of(Layout layout, PlannedBroker broker, List<BrokerId> voters) {
+        Situation situation = layout.situation();
+        BrokerImage image = broker.image();
+        List<String> clauses = new ArrayList<>();
+        if (image.fenced()) {
+            clauses.add("has been down since " + MoveHoldup.time(situation.downSinceMs(image)));
+        }
+        if (situation.isInMaintenance(image)) {
+            clauses.add(
+                    "is in maintenance until " + MoveHoldup.time(image.healing().maintenanceUntilMs()));
+        }
+        image.healing()
+                .retirement()
+                .ifPresent(order -> clauses.add(order.successor()
+                        .map(id -> "is being replaced by broker " + id)
+                        .orElse("is being decommissioned")));
+        if (layout.filling().contains(broker.id())) {
+            clauses.add("is getting its share of the replicas");
+        }
+        if (clauses.isEmpty()) {
+            return Optional.empty();
+        }
+        String text = String.join(" and ", clauses)
+                + future(layout, broker, voters.contains(broker.id()))
+                        .map(words -> ". " + words)
+                        .orElse("");
+        return Optional.of(new BrokerOutlook(
+                broker.id(),
+                image.fenced() ? situation.downSinceMs(image) : 0,
+                image.fenced() ? situation.deadAtMs(image) : 0,
+                situation.isInMaintenance(image)
+                        ? image.healing()
+                        : image.healing().withMaintenanceUntil(0),
+                text));
+    }
+
+    private static Optional<String> future(Layout layout, PlannedBroker broker, boolean votes) {
+        BrokerImage image = broker.image();
+        if (image.isLive() && !image.isRetiring()) {
+            return Optional.empty();
+        }
+        if (broker.heldCount() == 0) {
+            return Optional.of("It has no replicas. " + lastStep(image, votes));
+        }
+        String replicas = "Its " + Amount.of(broker.heldCount(), "replica");
+        if (!image.isRetiring() && !layout.settings().mode().heals()) {
+            return Optional.of(replicas + " will stay, because balance.mode is "
+                    + layout.settings().mode().word());
+        }
+        if (!image.isRetiring() && !layout.situation().isDead(image)) {
+            long deadAtMs = layout.situation().deadAtMs(image);
+            return Optional.of(
+                    replicas + " will be replaced if it is not back by " + MoveHoldup.time(deadAtMs) + ", in "
+                            + Amount.ofSeconds(
+                                    Math.ceilDiv(deadAtMs - layout.situation().nowMs(), 1_000)));
+        }
+        return Optional.of(Amount.present(broker.heldCount(), "replica") + " still to be moved to other brokers");
+    }
+
+    private static String lastStep(BrokerImage broker, boolean votes) {
+        Optional<Retirement> order = broker.healing().retirement();
+        if (votes) {
+            return order.flatMap(Retirement::successor)
+                    .map(successor -> "Its vote goes to broker " + successor + ", which must be live")
+                    .orElse("To give its vote to another broker, run lograft broker replace " + broker.id()
+                            + " --with ID");
+        }
+        if (order.filter(Retirement::forgets).isPresent()) {
+            return "The cluster forgets it once it is stopped";
+        }
+        return (broker.isLive() ? "Stop it, and" : "If it is gone for good,") + " run lograft broker forget "
+                + broker.id();
+    }
+}

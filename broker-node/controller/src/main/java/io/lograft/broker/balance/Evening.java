@@ -1,0 +1,137 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.image.BrokerImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Fills new brokers, and evens out load if the mode asks for it. Both begin far from balance and end close to it, so a
+ * cluster that hovers at one limit does not move for ever.
+ */
+final class Evening {
+    /** A broker counts as new if it lacks this part of its fair share of replicas. */
+    private static final double NEW_FRACTION = 0.5;
+
+    /** Filling begins only with this share of a disk to fill, so that a broker that was just relieved gets nothing back. */
+    private static final double ROOM_MIN = 0.05;
+
+    private static final double BEGIN_FRACTION = 0.2;
+    private static final double END_FRACTION = 0.1;
+
+    private Evening() {}
+
+    static void plan(Layout layout) {
+        Scale scale = Scale.ofReplicas(layout, MoveReason.NEW_BROKER);
+        List<PlannedBroker> wanting = layout.takers().stream()
+                .filter(broker -> layout.filling().contains(broker.id()) || scale.isShortOrOver(broker, -NEW_FRACTION))
+                .toList();
+        Optional<String> unrest = unrest(layout);
+        if (unrest.isPresent()) {
+            wanting.forEach(broker ->
+                    layout.notes().add("broker " + broker.id() + " waits for its share, because " + unrest.get()));
+            return;
+        }
+        fill(layout, wanting);
+        if (layout.settings().mode() == BalanceSettings.Mode.EVEN
+                && layout.filling().isEmpty()) {
+            evenOut(layout);
+        }
+    }
+
+    /** Why the loads of now say little about those of later. */
+    private static Optional<String> unrest(Layout layout) {
+        for (PlannedPartition partition : layout.partitions()) {
+            if (partition.isWhole() && !partition.isChanged()) {
+                continue;
+            }
+            for (PlannedPartition.Replica replica : partition.replicas()) {
+                BrokerImage broker = replica.broker().image();
+                if (replica.isArriving() && !partition.reason().isOptional()) {
+                    return Optional.of("more urgent moves are under way");
+                }
+                if (!replica.isInSync()
+                        && !replica.isArriving()
+                        && !layout.situation().isDead(broker)) {
+                    return Optional.of("broker " + broker.id() + (broker.fenced() ? " is down" : " is out of sync"));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static void fill(Layout layout, List<PlannedBroker> wanting) {
+        Situation situation = layout.situation();
+        layout.filling().retainAll(wanting.stream().map(PlannedBroker::id).toList());
+        List<PlannedBroker> ready = new ArrayList<>();
+        for (PlannedBroker broker : wanting) {
+            if (!situation.isSettled(broker.image())) {
+                long fromMs = situation.memory().unchangedSinceMs(broker.id())
+                        + layout.settings().settleMs();
+                layout.notes()
+                        .add("broker " + broker.id() + " gets its share from " + MoveHoldup.time(fromMs)
+                                + " on, if it stays up");
+            } else if (!layout.filling().contains(broker.id())
+                    && broker.diskFor(0, layout.settings().relievedShare() - ROOM_MIN)
+                            .isEmpty()) {
+                layout.notes()
+                        .add("broker " + broker.id()
+                                + " has less than half of its share, but its disks are too full for more");
+            } else if (broker.diskBytes() > 0 && !situation.isInMaintenance(broker.image())) {
+                ready.add(broker);
+            }
+        }
+        if (ready.isEmpty()) {
+            return;
+        }
+        Levelling levelling = new Levelling(layout, MoveReason.NEW_BROKER, ready, Levelling.Wish.ANY);
+        levelling.levelReplicas();
+        if (ready.stream().noneMatch(PlannedBroker::isReceiving)) {
+            levelling.levelLeaders();
+        }
+        for (PlannedBroker broker : ready) {
+            if (broker.isReceiving()) {
+                layout.filling().add(broker.id());
+            } else if (!layout.filling().remove(broker.id())) {
+                layout.notes()
+                        .add(
+                                "broker " + broker.id() + " has less than half of its share, but no replica can move"
+                                        + " there: they are pinned, have moved in the last hour, or do not fit its rack or its disks");
+            }
+        }
+    }
+
+    /** Leaders come first, as they copy nothing. */
+    private static void evenOut(Layout layout) {
+        BalanceMemory memory = layout.situation().memory();
+        long fromMs = memory.beganMs() + BalanceMemory.AVERAGE_MS;
+        if (layout.situation().nowMs() < fromMs) {
+            layout.notes()
+                    .add("the controller watches the load until " + MoveHoldup.time(fromMs)
+                            + " before it evens it out");
+            return;
+        }
+        MoveReason reason = MoveReason.UNEVEN_LOAD;
+        if (isUneven(layout, Scale.ofLeaderships(layout, reason))
+                || isUneven(layout, Scale.ofReplicas(layout, reason))) {
+            memory.beginEvening();
+        }
+        Levelling levelling = new Levelling(
+                layout,
+                reason,
+                layout.takers(),
+                (scale, from, to) -> scale.isOff(from, END_FRACTION) || scale.isOff(to, -END_FRACTION));
+        if (memory.isEvening()
+                && !levelling.levelLeaders()
+                && !levelling.levelReplicas()
+                && layout.takers().stream().noneMatch(PlannedBroker::isReceiving)) {
+            memory.endEvening();
+        }
+    }
+
+    private static boolean isUneven(Layout layout, Scale scale) {
+        return layout.takers().stream()
+                .anyMatch(broker -> scale.isOff(broker, BEGIN_FRACTION) || scale.isOff(broker, -BEGIN_FRACTION));
+    }
+}

@@ -1,0 +1,159 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.PlannedMove;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.placement.Racks;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The cluster as it will be once all moves have ended. The steps of one plan change it, and see each other's changes. */
+final class Layout {
+    static final Racks<PlannedBroker> RACKS = new Racks<>(PlannedBroker::rack);
+
+    private final Situation situation;
+    private final Pace pace;
+    private final Map<BrokerId, PlannedBroker> brokers = new LinkedHashMap<>();
+    private final List<PlannedBroker> takers;
+    private final List<PlannedPartition> partitions = new ArrayList<>();
+    private final Map<TopicId, List<PlannedPartition>> byTopic = new HashMap<>();
+    private final Map<MoveHoldup, List<TopicPartition>> holdups = new LinkedHashMap<>();
+    private final List<BalanceEffect.MoveToDisk> diskMoves = new ArrayList<>();
+    private final Set<BrokerId> filling = new TreeSet<>();
+    private final List<String> notes = new ArrayList<>();
+    private final boolean hasRoomyDisk;
+
+    /** How many moves a plan begins. */
+    enum Pace {
+        /** As many as each broker may receive at a time. Later rounds begin the others. */
+        LIMITED,
+        ALL_AT_ONCE
+    }
+
+    Layout(Situation situation, Pace pace) {
+        this.situation = situation;
+        this.pace = pace;
+        for (BrokerImage broker : situation.image().brokers().values()) {
+            brokers.put(broker.id(), new PlannedBroker(broker, situation));
+            if (broker.healing().observed().isFilling()) {
+                filling.add(broker.id());
+            }
+        }
+        takers = brokers.values().stream().filter(PlannedBroker::isTaker).toList();
+        if (takers.stream().allMatch(broker -> broker.diskBytes() > 0)) {
+            double average = takers.stream()
+                    .mapToLong(PlannedBroker::diskBytes)
+                    .average()
+                    .orElse(1);
+            takers.forEach(broker -> broker.rate(broker.diskBytes() / average));
+        }
+        for (TopicId id : situation.image().topicIdsByName().values()) {
+            add(situation.image().topic(id).orElseThrow());
+        }
+        hasRoomyDisk = takers.stream()
+                .anyMatch(
+                        broker -> broker.diskFor(0, settings().relievedShare()).isPresent());
+    }
+
+    private void add(TopicImage topic) {
+        List<PlannedPartition> ofTopic = new ArrayList<>();
+        for (PartitionImage partition : topic.partitions()) {
+            if (brokers.keySet().containsAll(partition.replicaIds())) {
+                ofTopic.add(new PlannedPartition(topic, partition, brokers, situation.memory()));
+            }
+        }
+        byTopic.put(topic.id(), ofTopic);
+        partitions.addAll(ofTopic);
+    }
+
+    Situation situation() {
+        return situation;
+    }
+
+    BalanceSettings settings() {
+        return situation.settings();
+    }
+
+    Collection<PlannedBroker> brokers() {
+        return brokers.values();
+    }
+
+    /** The brokers that may get replicas, by id. */
+    List<PlannedBroker> takers() {
+        return takers;
+    }
+
+    /** By name. */
+    List<PlannedPartition> partitions() {
+        return partitions;
+    }
+
+    List<PlannedPartition> partitions(TopicId topic) {
+        return byTopic.get(topic);
+    }
+
+    /**
+     * The disk on which a broker would keep a new replica of the partition; empty if it should get none for this reason.
+     * Only moves that cannot wait go to a broker that has just started, is in maintenance, or has not reported.
+     */
+    Optional<PlannedDisk> room(PlannedBroker broker, PlannedPartition partition, MoveReason reason) {
+        if (!reason.isOptional() || (reason == MoveReason.REBALANCE && !hasRoomyDisk)) {
+            return broker.diskFor(partition.sizeBytes(), settings().healingShare());
+        }
+        Optional<PlannedDisk> disk =
+                broker.diskFor(partition.sizeBytes(), settings().relievedShare());
+        return reason == MoveReason.REBALANCE
+                ? disk
+                : disk.filter(found -> found.isKnown()
+                        && situation.isSettled(broker.image())
+                        && !situation.isInMaintenance(broker.image()));
+    }
+
+    /** True if the broker must finish some copies before it gets this partition. */
+    boolean isBusy(PlannedBroker broker, PlannedPartition partition) {
+        return pace == Pace.LIMITED && broker.isBusyFor(partition.sizeBytes());
+    }
+
+    /** Notes why a partition that should move does not. */
+    void holdUp(PlannedPartition partition, MoveHoldup why) {
+        holdups.computeIfAbsent(why, first -> new ArrayList<>()).add(partition.name());
+    }
+
+    Map<MoveHoldup, List<TopicPartition>> holdups() {
+        return holdups;
+    }
+
+    List<BalanceEffect.MoveToDisk> diskMoves() {
+        return diskMoves;
+    }
+
+    /** The new brokers that do not have their share yet. The caller changes it. */
+    Set<BrokerId> filling() {
+        return filling;
+    }
+
+    /** Sentences about the whole cluster. The caller adds to it. */
+    List<String> notes() {
+        return notes;
+    }
+
+    /** The changes of this plan. */
+    List<PlannedMove> moves() {
+        return partitions.stream()
+                .filter(PlannedPartition::isChanged)
+                .flatMap(partition -> partition.move().stream())
+                .toList();
+    }
+}

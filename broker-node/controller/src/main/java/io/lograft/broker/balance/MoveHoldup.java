@@ -1,0 +1,78 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.model.BrokerId;
+import java.time.Instant;
+
+/**
+ * Why a replica that should leave its broker stays there.
+ *
+ * @param need why it should leave
+ * @param untilMs when the obstacle ends by itself; 0 if that is not known
+ */
+public record MoveHoldup(MoveReason need, BrokerId broker, Obstacle obstacle, long untilMs) {
+    /** What is in the way. */
+    public enum Obstacle {
+        NOT_DEAD_YET(false, "the controller waits for it", ""),
+        MAINTENANCE(false, "the broker is in maintenance", ""),
+        LISTENING(false, "the controller is new, and waits for the brokers", ""),
+        QUEUED(false, "the other brokers are busy with earlier moves", ""),
+        OUT_OF_SYNC(false, "another replica is out of sync", ""),
+        MODE(false, "balance.mode does not allow healing", "lograft broker config --set balance.mode=heal"),
+        PINNED(false, "an operator chose the replicas", "move them yourself, or run lograft cluster rebalance"),
+        OUTAGE(
+                true,
+                "a whole rack or over 40 % of the brokers are down, which looks like a network failure",
+                "repair the network, or decommission the brokers that are gone for good"),
+        NO_LEADER(
+                true,
+                "there is no leader to copy from",
+                "start a broker of the ISR, as lograft partition explain shows"),
+        NO_BROKER(true, "no other broker is free to take a replica", "add a broker, or lower the replication factor"),
+        NO_ROOM(true, "no other broker has room on its disks", "add a broker or a disk, or free some space"),
+        OPERATORS_MOVE(
+                true, "an operator's move is under way", "let it finish, or run lograft partition reassign cancel");
+
+        private final boolean needsOperator;
+        private final String clause;
+        private final String cure;
+
+        Obstacle(boolean needsOperator, String clause, String cure) {
+            this.needsOperator = needsOperator;
+            this.clause = clause;
+            this.cure = cure;
+        }
+    }
+
+    MoveHoldup(MoveReason need, PlannedBroker broker, Obstacle obstacle) {
+        this(need, broker.id(), obstacle, 0);
+    }
+
+    /** True if a replica is missing or must leave, and that will not change unless somebody acts. */
+    public boolean isBlocking() {
+        return obstacle.needsOperator && !need.isOptional() && need != MoveReason.OPERATOR;
+    }
+
+    /** Such as "broker 3 is down, but no other broker has room on its disks". */
+    public String text() {
+        String trouble = switch (need) {
+            case DEAD_BROKER -> "is down";
+            case DEAD_DISK -> "has a log directory offline";
+            case DECOMMISSION -> "is being decommissioned";
+            case FULL_DISK -> "has a disk that is nearly full";
+            case RACKS -> "shares its rack with another replica";
+            case OPERATOR, MISSING_REPLICA, NEW_BROKER, UNEVEN_LOAD, REBALANCE -> "cannot finish its copy";
+        };
+        return "broker " + broker + " " + trouble + ", but " + obstacle.clause
+                + (untilMs > 0 ? " until " + time(untilMs) : "");
+    }
+
+    /** What an operator can do; empty if the obstacle passes by itself. */
+    public String cure() {
+        return obstacle.cure;
+    }
+
+    static Instant time(long wallMs) {
+        return Instant.ofEpochSecond(wallMs / 1_000);
+    }
+}

@@ -1,0 +1,31 @@
+package io.lograft.broker.balance;
+
+import java.util.List;
+
+/**
+ * Recognizes a failure that is probably the network's. Copying would not help then: it would load the remaining brokers
+ * and leave a worse layout, while the others still have their data.
+ */
+final class Outage {
+    private static final double DOWN_SHARE_MAX = 0.4;
+
+    private Outage() {}
+
+    /** One broker is never an outage, even if it is alone in its rack. Absences that an operator announced do not count. */
+    static boolean isOn(Layout layout) {
+        List<PlannedBroker> expected = layout.brokers().stream()
+                .filter(broker -> broker.isTaker() || broker.heldCount() > 0)
+                .filter(broker -> !broker.image().isRetiring())
+                .toList();
+        List<PlannedBroker> down = expected.stream()
+                .filter(broker -> broker.image().fenced() && !layout.situation().isInMaintenance(broker.image()))
+                .toList();
+        return (down.size() > 1 && down.size() > DOWN_SHARE_MAX * expected.size())
+                || down.stream().anyMatch(broker -> isRackDown(broker, down, expected));
+    }
+
+    private static boolean isRackDown(PlannedBroker broker, List<PlannedBroker> down, List<PlannedBroker> expected) {
+        int downCount = Layout.RACKS.count(down, broker);
+        return !broker.rack().isEmpty() && downCount > 1 && downCount == Layout.RACKS.count(expected, broker);
+    }
+}

@@ -1,0 +1,162 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** A broker in a {@link Layout}, with what it will carry once all moves have ended. */
+final class PlannedBroker {
+    private static final int ARRIVALS_MAX = 20;
+    private static final long ARRIVING_BYTES_MAX = 5_000_000_000L;
+
+    private final BrokerImage image;
+    private final String rack;
+    private final BrokerReport report;
+    private final List<PlannedDisk> disks = new ArrayList<>();
+    private final boolean isTaker;
+    private Burden replicas = Burden.NONE;
+    private Burden leaderships = Burden.NONE;
+    private int heldCount;
+    private int arrivalCount;
+    private long arrivingBytes;
+    private double capacity = 1;
+
+    PlannedBroker(BrokerImage image, Situation situation) {
+        this.image = image;
+        this.rack = situation.image().rack(image.id());
+        this.report = situation.memory().report(image.id());
+        this.isTaker = image.isAvailableForMore() && !situation.image().isControllerOnly(image.id());
+        for (DirectoryId directory : image.directories().usable()) {
+            disks.add(report.disks().stream()
+                    .filter(disk -> disk.id().equals(directory))
+                    .findFirst()
+                    .map(PlannedDisk::new)
+                    .orElseGet(() -> new PlannedDisk(directory)));
+        }
+        if (disks.isEmpty()) {
+            disks.add(new PlannedDisk(DirectoryId.UNASSIGNED));
+        }
+    }
+
+    BrokerId id() {
+        return image.id();
+    }
+
+    BrokerImage image() {
+        return image;
+    }
+
+    String rack() {
+        return rack;
+    }
+
+    BrokerReport report() {
+        return report;
+    }
+
+    List<PlannedDisk> disks() {
+        return disks;
+    }
+
+    /** True if the metadata let it have new replicas. */
+    boolean isTaker() {
+        return isTaker;
+    }
+
+    /** The disk of a replica. One that has no directory yet will probably get the emptiest. */
+    PlannedDisk disk(DirectoryId directory) {
+        for (PlannedDisk disk : disks) {
+            if (disk.id().equals(directory)) {
+                return disk;
+            }
+        }
+        return directory.isAssigned()
+                ? new PlannedDisk(directory)
+                : Collections.min(disks, Comparator.comparingDouble(disk -> disk.peakShare(0)));
+    }
+
+    /** The emptiest disk that stays within this share with so many more bytes. A disk without a report has room. */
+    Optional<PlannedDisk> diskFor(long bytes, double shareMax) {
+        return disks.stream()
+                .filter(disk -> image.directories().hasRoom(disk.id()) && disk.peakShare(bytes) <= shareMax)
+                .min(Comparator.comparingDouble(disk -> disk.peakShare(bytes)));
+    }
+
+    /** The size of its replica at its last report; 0 if it had none. */
+    long reportedBytes(PartitionId partition) {
+        for (BrokerReport.Disk disk : report.disks()) {
+            Long bytes = disk.replicaBytes().get(partition);
+            if (bytes != null) {
+                return bytes;
+            }
+        }
+        return 0;
+    }
+
+    /** The size of all its disks; 0 if that is not known of each. */
+    long diskBytes() {
+        return disks.stream().allMatch(PlannedDisk::isKnown)
+                ? disks.stream().mapToLong(PlannedDisk::totalBytes).sum()
+                : 0;
+    }
+
+    /** Its disk space as a multiple of the average broker's. */
+    double capacity() {
+        return capacity;
+    }
+
+    void rate(double relativeCapacity) {
+        capacity = relativeCapacity;
+    }
+
+    Burden replicas() {
+        return replicas;
+    }
+
+    /** Of the partitions whose preferred replica it has. */
+    Burden leaderships() {
+        return leaderships;
+    }
+
+    void carry(Burden replica, int times) {
+        replicas = replicas.plus(replica, times);
+    }
+
+    void lead(Burden leadership, int times) {
+        leaderships = leaderships.plus(leadership, times);
+    }
+
+    /** The replicas that it has now, including those that are leaving. */
+    int heldCount() {
+        return heldCount;
+    }
+
+    void hold() {
+        heldCount++;
+    }
+
+    /** Counts a replica that is being copied to it, or takes that back with -1. */
+    void receive(long bytes, int times) {
+        arrivalCount += times;
+        arrivingBytes += times * bytes;
+    }
+
+    boolean isReceiving() {
+        return arrivalCount > 0;
+    }
+
+    long arrivingBytes() {
+        return arrivingBytes;
+    }
+
+    /** True if it receives so much that a replica of this size must wait. One replica is never too much. */
+    boolean isBusyFor(long bytes) {
+        return isReceiving() && (arrivalCount >= ARRIVALS_MAX || arrivingBytes + bytes > ARRIVING_BYTES_MAX);
+    }
+}

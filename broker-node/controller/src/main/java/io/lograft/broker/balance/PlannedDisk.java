@@ -1,0 +1,72 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.DirectoryId;
+import java.util.Map;
+
+/**
+ * A log directory in a {@link Layout}. Its bytes are the reported ones, corrected replica by replica for the moves that
+ * the report does not show yet. So an old report cannot lead several rounds to fill the same disk.
+ */
+final class PlannedDisk {
+    private final DirectoryId id;
+    private final long totalBytes;
+    private final long replicaBytes;
+    private long peakBytes;
+    private long settledBytes;
+
+    /** A directory without a report. */
+    PlannedDisk(DirectoryId id) {
+        this(new BrokerReport.Disk(id, 0, 0, Map.of()));
+    }
+
+    PlannedDisk(BrokerReport.Disk report) {
+        id = report.id();
+        totalBytes = report.totalBytes();
+        replicaBytes = report.replicaBytes().values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+        peakBytes = totalBytes - report.usableBytes();
+        settledBytes = peakBytes - replicaBytes;
+    }
+
+    DirectoryId id() {
+        return id;
+    }
+
+    boolean isKnown() {
+        return totalBytes > 0;
+    }
+
+    long totalBytes() {
+        return totalBytes;
+    }
+
+    /** The share that replicas take, as opposed to other files. */
+    double replicaShare() {
+        return share(replicaBytes);
+    }
+
+    /** How full it is if all arriving replicas and these bytes are there before any replica has left. */
+    double peakShare(long moreBytes) {
+        return share(peakBytes + moreBytes);
+    }
+
+    /** How full it is once all moves have ended. */
+    double settledShare() {
+        return share(settledBytes);
+    }
+
+    private double share(long bytes) {
+        return isKnown() ? (double) bytes / totalBytes : 0;
+    }
+
+    /** So many bytes are yet to be copied to it. */
+    void expect(long bytes) {
+        peakBytes += bytes;
+    }
+
+    /** So many more bytes stay on it in the end. */
+    void keep(long bytes) {
+        settledBytes += bytes;
+    }
+}

@@ -1,0 +1,232 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.metadata.command.PlannedMove;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A partition in a {@link Layout}. Each change of its target is booked at the brokers and disks concerned. */
+final class PlannedPartition {
+    private final PartitionId id;
+    private final TopicImage topic;
+    private final PartitionImage image;
+    private final List<Replica> replicas = new ArrayList<>();
+    private final List<PlannedBroker> target = new ArrayList<>();
+    private final long sizeBytes;
+    private final Burden asReplica;
+    private final Burden asLeadership;
+    private MoveReason reason = MoveReason.OPERATOR;
+    private long throttleBytesPerSecond;
+    private boolean isChanged;
+    private boolean isCancelled;
+
+    /**
+     * A replica that exists, or that this plan adds.
+     *
+     * @param bytes that it had at its broker's last report
+     */
+    record Replica(PlannedBroker broker, PlannedDisk disk, long bytes, boolean isInSync, Origin origin) {
+        /** True if it is still being copied. */
+        boolean isArriving() {
+            return origin != Origin.FORMER && !isInSync;
+        }
+    }
+
+    /** Since when the partition has a replica. */
+    enum Origin {
+        /** Since before the move under way. */
+        FORMER,
+        /** The move under way has added it. */
+        ADDED,
+        /** This plan adds it. */
+        PLANNED
+    }
+
+    PlannedPartition(
+            TopicImage topic, PartitionImage image, Map<BrokerId, PlannedBroker> brokers, BalanceMemory memory) {
+        this.id = new PartitionId(topic.id(), image.partition());
+        this.topic = topic;
+        this.image = image;
+        long largest = 0;
+        for (ReplicaAssignment place : image.replicas()) {
+            PlannedBroker broker = brokers.get(place.broker());
+            Origin origin = replicas.size() < image.formerReplicaCount() ? Origin.FORMER : Origin.ADDED;
+            long bytes = broker.reportedBytes(id);
+            replicas.add(new Replica(
+                    broker, broker.disk(place.directory()), bytes, image.isr().contains(place.broker()), origin));
+            largest = Math.max(largest, bytes);
+            broker.hold();
+            target.add(broker);
+        }
+        image.reassignment().ifPresent(move -> {
+            target.clear();
+            move.target().forEach(broker -> target.add(brokers.get(broker)));
+            reason = move.reason();
+            throttleBytesPerSecond = move.throttleBytesPerSecond();
+        });
+        BrokerReport.Rates rates = memory.averageRates(id);
+        sizeBytes = largest;
+        asReplica = new Burden((double) sizeBytes, rates.written(), 1);
+        asLeadership = new Burden(0, rates.written() + rates.read(), 1);
+        replicas.forEach(replica -> replica.disk().expect(lackingBytes(replica)));
+        book(1);
+    }
+
+    private void book(int times) {
+        for (PlannedBroker broker : target) {
+            Replica replica = replica(broker).orElseThrow();
+            broker.carry(asReplica, times);
+            replica.disk().keep(times * sizeBytes);
+            if (replica.isArriving()) {
+                broker.receive(lackingBytes(replica), times);
+            }
+        }
+        target.getFirst().lead(asLeadership, times);
+    }
+
+    PartitionId id() {
+        return id;
+    }
+
+    TopicPartition name() {
+        return new TopicPartition(topic.name(), id.partition());
+    }
+
+    TopicImage topic() {
+        return topic;
+    }
+
+    PartitionImage image() {
+        return image;
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    Burden asReplica() {
+        return asReplica;
+    }
+
+    Burden asLeadership() {
+        return asLeadership;
+    }
+
+    List<Replica> replicas() {
+        return replicas;
+    }
+
+    Optional<Replica> replica(PlannedBroker broker) {
+        for (Replica replica : replicas) {
+            if (replica.broker().equals(broker)) {
+                return Optional.of(replica);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The brokers that it has in the end, the preferred leader first. */
+    List<PlannedBroker> target() {
+        return target;
+    }
+
+    long lackingBytes(Replica replica) {
+        return sizeBytes - replica.bytes();
+    }
+
+    /** Of the move under way, or of the one that this plan begins. */
+    MoveReason reason() {
+        return reason;
+    }
+
+    long throttleBytesPerSecond() {
+        return throttleBytesPerSecond;
+    }
+
+    boolean isMoving() {
+        return image.reassignment().isPresent();
+    }
+
+    boolean isChanged() {
+        return isChanged;
+    }
+
+    boolean isCancelled() {
+        return isCancelled;
+    }
+
+    /** True if it has a leader and all its replicas in sync, and no move is under way. */
+    boolean isWhole() {
+        return image.hasLeader()
+                && !isMoving()
+                && image.isr().size() == image.replicas().size();
+    }
+
+    /** Gives the place of one broker in the target to another. The disk counts only if that one has no replica. */
+    void replace(PlannedBroker from, PlannedBroker to, PlannedDisk disk, MoveReason why) {
+        book(-1);
+        replica(from).filter(replica -> replica.origin() == Origin.PLANNED).ifPresent(dropped -> {
+            replicas.remove(dropped);
+            dropped.disk().expect(-sizeBytes);
+        });
+        if (replica(to).isEmpty()) {
+            replicas.add(new Replica(to, disk, 0, false, Origin.PLANNED));
+            disk.expect(sizeBytes);
+        }
+        target.set(target.indexOf(from), to);
+        changed(why);
+    }
+
+    /** Makes another replica the preferred one, which copies nothing. */
+    void prefer(PlannedBroker leader, MoveReason why) {
+        book(-1);
+        Collections.swap(target, 0, target.indexOf(leader));
+        changed(why);
+    }
+
+    /** Returns to the replicas from before the move under way. */
+    void cancel() {
+        book(-1);
+        target.clear();
+        replicas.stream()
+                .filter(replica -> replica.origin() == Origin.FORMER)
+                .forEach(replica -> target.add(replica.broker()));
+        isCancelled = true;
+        changed(reason);
+    }
+
+    void throttle(long bytesPerSecond) {
+        throttleBytesPerSecond = bytesPerSecond;
+        isChanged = true;
+    }
+
+    private void changed(MoveReason why) {
+        book(1);
+        reason = why;
+        isChanged = true;
+    }
+
+    /** What the metadata must be told; empty if the plan leaves it as it is, or has led back to that. */
+    Optional<PlannedMove> move() {
+        if (!isChanged
+                || (!isMoving()
+                        && target.stream().map(PlannedBroker::id).toList().equals(image.replicaIds()))) {
+            return Optional.empty();
+        }
+        List<ReplicaAssignment> places = target.stream()
+                .map(broker -> new ReplicaAssignment(
+                        broker.id(), replica(broker).orElseThrow().disk().id()))
+                .toList();
+        return Optional.of(new PlannedMove(
+                id, image.partitionEpoch(), isCancelled ? List.of() : places, reason, throttleBytesPerSecond));
+    }
+}

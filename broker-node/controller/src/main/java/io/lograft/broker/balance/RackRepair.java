@@ -1,0 +1,51 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MoveReason;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Moves replicas out of racks that have more of their partition than they need to, followers before the leader. */
+final class RackRepair {
+    private RackRepair() {}
+
+    /** With {@link MoveReason#REBALANCE} it also moves pinned partitions. */
+    static void plan(Layout layout, MoveReason reason) {
+        Map<String, PlannedBroker> oneOfEachRack = new TreeMap<>();
+        layout.takers().forEach(broker -> oneOfEachRack.putIfAbsent(broker.rack(), broker));
+        if (oneOfEachRack.size() < 2) {
+            return;
+        }
+        for (PlannedPartition partition : layout.partitions()) {
+            boolean isBetter = partition.isWhole() && !partition.isChanged();
+            while (isBetter) {
+                PlannedBroker crowded = mostCrowded(partition.target());
+                isBetter = Layout.RACKS.count(partition.target(), crowded) > 1
+                        && oneOfEachRack.values().stream()
+                                .anyMatch(to -> Layout.RACKS.gain(partition.target(), crowded, to) > 0)
+                        && separate(layout, partition, crowded, reason);
+            }
+        }
+    }
+
+    private static PlannedBroker mostCrowded(List<PlannedBroker> target) {
+        return Collections.max(
+                target.reversed(), Comparator.comparingInt(broker -> Layout.RACKS.count(target, broker)));
+    }
+
+    private static boolean separate(Layout layout, PlannedPartition partition, PlannedBroker from, MoveReason reason) {
+        Predicate<PlannedBroker> isBetter = to -> Layout.RACKS.gain(partition.target(), from, to) > 0;
+        if (Destinations.free(layout, partition).stream().noneMatch(isBetter)) {
+            return false;
+        }
+        Optional<MoveHoldup.Obstacle> obstacle = partition.image().isPinned() && reason != MoveReason.REBALANCE
+                ? Optional.of(MoveHoldup.Obstacle.PINNED)
+                : Destinations.move(layout, partition, new Destinations.Search(from, reason, isBetter), List.of(from));
+        obstacle.ifPresent(found -> layout.holdUp(partition, new MoveHoldup(MoveReason.RACKS, from, found)));
+        return obstacle.isEmpty();
+    }
+}

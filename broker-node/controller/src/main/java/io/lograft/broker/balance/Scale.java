@@ -1,0 +1,96 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.MoveReason;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Weighs what brokers carry. Each measure counts as a share of the cluster's whole. A broker's fair share of bytes and
+ * replicas follows its disk space, and its fair share of traffic and leaderships is the same as everybody's.
+ */
+final class Scale {
+    /** A fraction of a broker's fair share. Rates wander, and a second plan must not move for that. */
+    private static final double TOLERANCE = 0.05;
+
+    /** Clusters with less than this are not evened out by that measure as strongly. */
+    private static final Burden WHOLE_MIN = new Burden(10e6, 100e3, 1);
+
+    /** A broker that is closer to its fair share than this is never out of balance, however small the share is. */
+    private static final Burden DEVIATION_MIN = new Burden(100e6, 1e6, 1.5);
+
+    private final Function<PlannedBroker, Burden> burden;
+    private final ToDoubleFunction<PlannedBroker> capacity;
+    private final Burden whole;
+    private final int brokerCount;
+
+    private Scale(
+            Layout layout,
+            Function<PlannedBroker, Burden> burden,
+            ToDoubleFunction<PlannedBroker> capacity,
+            MoveReason reason) {
+        this.burden = burden;
+        this.capacity = capacity;
+        this.brokerCount = Math.max(1, layout.takers().size());
+        Burden sum = layout.brokers().stream().map(burden).reduce(Burden.NONE, (left, right) -> left.plus(right, 1));
+        // A new broker is filled without waiting for averages of the traffic, so the traffic must weigh nothing.
+        double traffic = reason == MoveReason.NEW_BROKER ? Double.POSITIVE_INFINITY : sum.traffic();
+        this.whole = new Burden(
+                Math.max(WHOLE_MIN.bytes(), sum.bytes()),
+                Math.max(WHOLE_MIN.traffic(), traffic),
+                Math.max(WHOLE_MIN.count(), sum.count()));
+    }
+
+    static Scale ofReplicas(Layout layout, MoveReason reason) {
+        return new Scale(layout, PlannedBroker::replicas, PlannedBroker::capacity, reason);
+    }
+
+    static Scale ofLeaderships(Layout layout, MoveReason reason) {
+        return new Scale(layout, PlannedBroker::leaderships, broker -> 1, reason);
+    }
+
+    double weight(Burden one) {
+        return one.bytes() / whole.bytes() + one.traffic() / whole.traffic() + one.count() / whole.count();
+    }
+
+    /**
+     * How much a broker's burden presses on one more or one less of this kind. A move lowers the sum of the brokers'
+     * squared shares by twice the difference between the pressures of giver and taker. That sum cannot fall for ever,
+     * so every search for such moves ends.
+     *
+     * @param sign -1 for the broker that gives, 1 for the one that takes
+     */
+    double pressure(PlannedBroker broker, Burden one, int sign) {
+        Burden own = burden.apply(broker);
+        double byDisk = part(own.bytes(), one.bytes(), whole.bytes(), sign)
+                + part(own.count(), one.count(), whole.count(), sign);
+        return byDisk / capacity.applyAsDouble(broker) + part(own.traffic(), one.traffic(), whole.traffic(), sign);
+    }
+
+    private static double part(double own, double one, double whole, int sign) {
+        return one * (own + sign * one / 2) / (whole * whole);
+    }
+
+    /** The least difference of pressures that is worth a move. */
+    double gainMin(Burden one) {
+        return weight(one) * TOLERANCE / brokerCount;
+    }
+
+    /** True if the broker has more than its fair share by this fraction in any measure, or less for a negative one. */
+    boolean isOff(PlannedBroker broker, double fraction) {
+        Burden own = burden.apply(broker);
+        double share = capacity.applyAsDouble(broker) / brokerCount;
+        return isOff(own.bytes(), whole.bytes() * share, fraction, DEVIATION_MIN.bytes())
+                || isOff(own.traffic(), whole.traffic() / brokerCount, fraction, DEVIATION_MIN.traffic())
+                || isShortOrOver(broker, fraction);
+    }
+
+    private static boolean isOff(double own, double fair, double fraction, double deviationMin) {
+        return Math.signum(fraction) * (own - fair) > Math.max(deviationMin, Math.abs(fraction) * fair);
+    }
+
+    /** The same by the count alone. */
+    boolean isShortOrOver(PlannedBroker broker, double fraction) {
+        double fair = whole.count() * capacity.applyAsDouble(broker) / brokerCount;
+        return isOff(burden.apply(broker).count(), fair, fraction, DEVIATION_MIN.count());
+    }
+}

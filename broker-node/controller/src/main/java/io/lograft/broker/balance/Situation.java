@@ -1,0 +1,61 @@
+package io.lograft.broker.balance;
+
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+
+/**
+ * All that a plan is made from.
+ *
+ * @param nowMs milliseconds since 1970, as the times in the metadata are
+ */
+record Situation(ClusterImage image, BalanceSettings settings, BalanceMemory memory, long nowMs) {
+    Situation withMode(BalanceSettings.Mode mode) {
+        return new Situation(image, settings.withMode(mode), memory, nowMs);
+    }
+
+    /** After an outage of the whole cluster, the stored times are old and the brokers are still starting. */
+    long listeningUntilMs() {
+        return memory.beganMs() + settings.listenMs();
+    }
+
+    boolean isListening() {
+        return nowMs < listeningUntilMs();
+    }
+
+    /** Since when a fenced broker has been down. Only the metadata know whether it was live between two rounds. */
+    long downSinceMs(BrokerImage broker) {
+        long storedMs = broker.healing().observed().downSinceMs();
+        if (image.metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
+            return memory.unchangedSinceMs(broker.id());
+        }
+        return storedMs > 0 ? storedMs : nowMs;
+    }
+
+    /** From when on a fenced broker counts as dead. */
+    long deadAtMs(BrokerImage broker) {
+        return Math.max(
+                downSinceMs(broker) + settings.downMsMax(broker),
+                broker.healing().maintenanceUntilMs());
+    }
+
+    /** From when on an offline directory counts as dead. */
+    long deadAtMs(BrokerImage broker, DirectoryId directory) {
+        long sinceMs = broker.healing().observed().offlineSinceMs().getOrDefault(directory, nowMs);
+        return Math.max(sinceMs + settings.deadAfterMs(), broker.healing().maintenanceUntilMs());
+    }
+
+    boolean isDead(BrokerImage broker) {
+        return broker.fenced() && nowMs >= deadAtMs(broker);
+    }
+
+    boolean isInMaintenance(BrokerImage broker) {
+        return nowMs < broker.healing().maintenanceUntilMs();
+    }
+
+    /** True if the broker has been available, or unavailable, for longer than a restart takes. */
+    boolean isSettled(BrokerImage broker) {
+        return nowMs - memory.unchangedSinceMs(broker.id()) >= settings.settleMs();
+    }
+}
