@@ -55,6 +55,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the metadata quorum lacks {{ $value }} of its voters"
+      - alert: LograftHealingBlocked
+        expr: max by (job) (lograft_healing_blocked_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions cannot be healed or decommissioned"
       - alert: LograftLeaderUnreachable
         expr: max by (job) (lograft_unreachable_leaders) > 0
         for: 1m

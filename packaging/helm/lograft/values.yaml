@@ -4,6 +4,8 @@
 brokers: 3
 # How many of them, from broker 0 on, vote in the metadata quorum: 3 or 5.
 voters: 3
+# If true, lowering the number of brokers decommissions those that go, and the upgrade waits for that. Otherwise it is refused.
+decommissionOnScaleDown: false
 
 image:
   # There is no published image. Build docker/Dockerfile, and push it to your registry. A tag or a digest may follow the name.

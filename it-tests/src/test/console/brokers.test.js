@@ -15,6 +15,7 @@ test("a dead broker's page has the time, the reason and the next steps", async (
   await open("broker?id=3");
   await sees(/Broker 3 has been down for .*, since 20/);
   await sees(/Reason: \w+/);
+  await sees("lograft broker replace 3 --with ID");
   await sees("lograft metadata remove-voter 3");
   await sees("lograft broker forget 3");
   await sees("There are no charts");
@@ -22,6 +23,26 @@ test("a dead broker's page has the time, the reason and the next steps", async (
   await boss.picture("dead-broker");
   await page.emulateMedia({ colorScheme: "dark" });
   await boss.picture("dead-broker-dark");
+});
+
+test("its maintenance is announced and ended, and a voter is refused as its successor", async () => {
+  await refusedToVera(vera, "broker?id=3", "Announce maintenance of broker 3", "begin-maintenance", {
+    id: "3",
+    hours: "4",
+  });
+  await press("Announce maintenance of broker 3");
+  await submit();
+  await sees(/Broker 3 has been down since .* and is in maintenance until 20/);
+  await open("cluster");
+  await sees(/broker 3 has been down since .* and is in maintenance until 20/);
+  await open("broker?id=3");
+  await press("End the maintenance of broker 3");
+  await submit();
+  await sees("Broker 3 is no longer in maintenance.");
+  await press("Replace broker 3");
+  await submit({ successor: "2", typed: "3" });
+  await page.getByRole("dialog").getByText("votes already").waitFor();
+  await page.keyboard.press("Escape");
 });
 
 test("it loses its vote, and is forgotten", async () => {

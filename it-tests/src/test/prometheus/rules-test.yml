@@ -13,6 +13,7 @@ tests:
       - {series: 'lograft_unclean_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_missing_voters{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_healing_blocked_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_unreachable_leaders{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="a"}', values: 2592000 2591999+0x10 2592000}
       - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="b"}', values: 2592000 604799+0x10 2592000}
@@ -55,6 +56,7 @@ tests:
           - {labels: '{alertname="LograftQueueBehind"}', value: 1}
           - {labels: '{alertname="LograftClockWrong"}', value: 1}
           - {labels: '{alertname="LograftVoterMissing"}', value: 1}
+          - {labels: '{alertname="LograftHealingBlocked"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
           - {labels: '{alertname="LograftMirrorBehind"}', value: 1}
           - {labels: '{alertname="LograftUploadsBehind"}', value: 1}

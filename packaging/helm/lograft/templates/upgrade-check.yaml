@@ -6,6 +6,9 @@
   (dict "apiGroups" (list "apps") "resources" (list "statefulsets") "verbs" (list "get") "resourceNames" (list $name))
   (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get")) -}}
 {{- $args := list "kubernetes" "check-upgrade" $name (printf "--brokers=%v" .Values.brokers) -}}
+{{- if .Values.decommissionOnScaleDown -}}
+{{- $args = append $args "--decommission" -}}
+{{- end -}}
 {{ include "lograft.account" (dict "root" . "suffix" "-upgrade-check" "rules" $rules "annotations" $annotations) }}
 ---
 # If this job fails, Helm changes nothing. The job then stays, and its log says why.

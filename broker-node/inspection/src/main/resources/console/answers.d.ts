@@ -6,9 +6,12 @@ interface Answers {
   "access": Visitor;
   "acls": AclList;
   "add-voter": Done;
+  "balance": BalancePage;
+  "begin-maintenance": Done;
   "block-user": Done;
   "broker": BrokerPage;
   "cancel-move": Done;
+  "cancel-retirement": Done;
   "check-storage": CheckedStores;
   "clients": ClientList;
   "cluster": ClusterPage;
@@ -28,6 +31,7 @@ interface Answers {
   "delete-topic": Done;
   "delete-user": Done;
   "drain-broker": Drained;
+  "end-maintenance": Done;
   "events": EventList;
   "fail-over-mirror": MirrorEnding;
   "forget-broker": Done;
@@ -51,6 +55,7 @@ interface Answers {
   "redrive-letters": Redriven;
   "redrive-queue": Redriven;
   "remove-voter": Done;
+  "replace-broker": Done;
   "reset": FormerOffsets;
   "reset-plan": ResetPlan;
   "reset-queue": Done;
@@ -93,6 +98,19 @@ type Backups = {
   offsetsSavedMs: number | null;
   behindMs: number;
 };
+type BalanceJson = {
+  mode: string;
+  copyBytesPerSecond: number;
+  notes: string[];
+  brokers: BrokerFate[];
+  moveCount: number;
+  moves: ExplainedMove[];
+  holdups: StayingPartitions[];
+};
+type BalancePage = {
+  sentences: string[];
+  status: BalanceJson | null;
+};
 type Broker = {
   brokerId: number;
   host: string;
@@ -107,8 +125,18 @@ type Broker = {
   leaderCount: number;
   brokerEpoch: number;
 };
+type BrokerFate = {
+  brokerId: number;
+  outlook: string;
+  downSinceMs: number | null;
+  deadAtMs: number | null;
+  maintenanceUntilMs: number | null;
+  retiring: boolean;
+  successorId: number | null;
+};
 type BrokerPage = Broker & {
   absence: Absence | null;
+  fate: BrokerFate | null;
   nextSteps: string[];
   denial: string | null;
   own: OwnView | null;
@@ -207,6 +235,18 @@ type Drained = {
   isComplete: boolean;
 };
 type EventList = Paged<ClusterEvent>;
+type ExplainedMove = {
+  topic: string;
+  partition: number;
+  formerReplicas: number[];
+  targetReplicas: number[];
+  reason: string;
+  why: string;
+  advice: boolean;
+  bytesLeft: number;
+  timeLeftMs: number;
+  waitsFor: number | null;
+};
 type FormerOffsets = {
   former: string;
 };
@@ -557,6 +597,15 @@ type ShownRecord = {
   headers: ShownHeader[];
   headerCount: number;
   death: ShownDeath | null;
+};
+type StayingPartitions = {
+  brokerId: number;
+  obstacle: string;
+  text: string;
+  cure: string | null;
+  blocking: boolean;
+  partitionCount: number;
+  partitions: string[];
 };
 type StoragePage = Stores & Paged<StoredTopic> & {
   deletedTopics: DeletedTopic[];

@@ -1,15 +1,15 @@
-// The dialogs that drain and forget a broker, change its part in the metadata quorum, and cancel a move.
-import { el } from "./elements.js";
+// The dialogs that take a broker out of service, change its part in the metadata quorum, and cancel a move.
+import { el, field } from "./elements.js";
 import { amount } from "./format.js";
 import { ask } from "./requests.js";
 
 /** @import { Action } from "./actions.js" */
 
 /** Those that fit the broker's state. @param {Answers["broker"]} broker @returns {Action[]} */
-export function brokerActions({ brokerId, state, voter, controller, denial }) {
+export function brokerActions({ brokerId, state, voter, controller, fate, denial }) {
   const id = String(brokerId);
   const isDown = state === "fenced";
-  /** @param {"add-voter" | "remove-voter" | "make-controller"} path @param {string} outcome */
+  /** @param {"add-voter" | "remove-voter" | "make-controller" | "end-maintenance" | "cancel-retirement"} path @param {string} outcome */
   const change = (path, outcome) => async () => {
     await ask(path, { id }, "POST");
     return `Broker ${id} ${outcome}.`;
@@ -30,9 +30,7 @@ export function brokerActions({ brokerId, state, voter, controller, denial }) {
       {
         label: "Add voter",
         title: `Make broker ${id} a voter`,
-        fields: () => [
-          el("p", {}, "It joins the metadata quorum. Add it to metadata.voters in each broker's file afterwards."),
-        ],
+        fields: () => [el("p", {}, "It joins the metadata quorum.")],
         run: change("add-voter", "is a voter"),
       },
     ],
@@ -58,6 +56,53 @@ export function brokerActions({ brokerId, state, voter, controller, denial }) {
             ? `Broker ${id} is drained.`
             : `Broker ${id} is draining, and still leads ${amount(leadershipsLeft, "partition")}.`;
         },
+      },
+    ],
+    [
+      !fate?.maintenanceUntilMs,
+      {
+        label: "Maintenance",
+        title: `Announce maintenance of broker ${id}`,
+        fields: () => [
+          el("p", {}, "For this long, the cluster does not replace the broker's replicas if it is down."),
+          field("Hours", "hours", { hours: "4" }, "number"),
+        ],
+        run: async ({ hours = "" }) => {
+          await ask("begin-maintenance", { id, hours }, "POST");
+          return `Broker ${id} is in maintenance.`;
+        },
+      },
+    ],
+    [
+      Boolean(fate?.maintenanceUntilMs),
+      {
+        label: "End maintenance",
+        title: `End the maintenance of broker ${id}`,
+        run: change("end-maintenance", "is no longer in maintenance"),
+      },
+    ],
+    [
+      isDown && !fate?.retiring,
+      {
+        label: "Replace",
+        title: `Replace broker ${id}`,
+        warning: "Another broker gets its replicas and its vote. Then the broker is removed from the cluster's lists.",
+        fields: () => [field("Id of the broker that takes its place", "successor", {}, "number")],
+        typed: id,
+        run: async ({ successor = "" }) => {
+          await ask("replace-broker", { id, successor }, "POST");
+          location.hash = "cluster";
+          return `Broker ${id} is being replaced by broker ${successor}.`;
+        },
+      },
+    ],
+    [
+      Boolean(fate?.retiring),
+      {
+        label: "Keep",
+        title: `Keep broker ${id} in the cluster`,
+        fields: () => [el("p", {}, "Its decommission or replacement ends. Replicas that have moved stay there.")],
+        run: change("cancel-retirement", "stays in the cluster"),
       },
     ],
     [

@@ -30,6 +30,7 @@ export const broker = (params, left) => {
     failure,
     part((answer) => [
       absence(answer),
+      answer.fate ? el("p", { class: "banner warn" }, `Broker ${answer.brokerId} ${answer.fate.outlook}.`) : "",
       answer.silence ? trouble(`The broker counts as live, but does not answer: ${answer.silence}`) : "",
       summary(answer),
     ]),

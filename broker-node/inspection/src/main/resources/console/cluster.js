@@ -1,4 +1,5 @@
 // The pages about the cluster as a whole, and events.
+import { balance } from "./balance.js";
 import { addressOf, brokerState, isDown } from "./broker.js";
 import { el, field, figures, heading, link, pager, pill, search, silence, state, table } from "./elements.js";
 import { bytes, count, rate, time } from "./format.js";
@@ -47,6 +48,7 @@ export const cluster = (params, left) => {
         `Cluster ${answer.clusterId}, metadata version ${answer.metadataVersion}, as broker ${answer.answeredBy} sees it.`,
       ),
     ]),
+    ...balance({}, left),
   ];
 };
 

@@ -5,6 +5,8 @@ import io.lograft.cli.broker.BrokerStartCommand;
 import io.lograft.cli.broker.BrokerStopCommand;
 import io.lograft.cli.explain.SafeToStopCommand;
 import io.lograft.cli.reassign.DecommissionCommand;
+import io.lograft.cli.reassign.MaintenanceCommand;
+import io.lograft.cli.reassign.ReplaceCommand;
 import io.lograft.cli.storage.LogDirectoriesCommand;
 import io.lograft.client.BrokerFencing;
 import io.lograft.client.ClusterDescription;
@@ -19,14 +21,16 @@ import picocli.CommandLine.Parameters;
 /** {@code broker …}: brokers of the cluster, and one broker on this machine. */
 @Command(
         name = "broker",
-        description = "Start, stop, list, configure, drain and decommission brokers.",
+        description = "Start, stop, list, configure, drain, decommission and replace brokers.",
         subcommands = {
             BrokerStartCommand.class,
             BrokerStopCommand.class,
             BrokerCommand.ListBrokers.class,
             BrokerConfigCommand.class,
             BrokerDrainCommand.class,
+            MaintenanceCommand.class,
             DecommissionCommand.class,
+            ReplaceCommand.class,
             BrokerCommand.Forget.class,
             LogDirectoriesCommand.class,
             BrokerCommand.FenceStatus.class,
@@ -132,7 +136,7 @@ final class BrokerCommand extends NounCommand {
         return table;
     }
 
-    /** New brokers get replicas of new topics only; an operator who adds one wants to know how it gets others. */
+    /** A new broker is filled only after a while, or not at all; an operator who adds one wants to know how to do it now. */
     static void noteEmptyBrokers(CliContext context, ClusterDescription cluster) {
         List<Integer> live = cluster.brokers().stream()
                 .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())

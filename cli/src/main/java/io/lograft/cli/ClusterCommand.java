@@ -1,10 +1,12 @@
 package io.lograft.cli;
 
+import io.lograft.broker.report.BalanceFindings;
 import io.lograft.broker.report.ClusterHealth;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
 import io.lograft.cli.diagnostics.TopCommand;
+import io.lograft.cli.reassign.BalanceCommand;
 import io.lograft.cli.reassign.RebalanceCommand;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
@@ -29,6 +31,7 @@ import picocli.CommandLine.Command;
             ClusterCommand.Health.class,
             EventsCommand.class,
             TopCommand.class,
+            BalanceCommand.class,
             RebalanceCommand.class,
             RestoreCommands.RestoreCluster.class
         })
@@ -85,6 +88,9 @@ final class ClusterCommand extends NounCommand {
             List<String> troubles = report.plainTroubles(Instant.now());
             List<String> notes = new ArrayList<>();
             ClusterHealth.singleVoterNote(description).ifPresent(notes::add);
+            BalanceFindings.ask(cluster.admin(), description, "")
+                    .map(BalanceFindings::sentences)
+                    .ifPresent(notes::addAll);
             if (context.security().isPresent()) {
                 notes.addAll(HealthReport.notes(cluster.admin()));
             }

@@ -91,6 +91,10 @@ public final class Patience {
         sinceNs = clockNs.getAsLong();
     }
 
+    public Duration limit() {
+        return limit;
+    }
+
     /** The time since the last progress. */
     public Duration waited() {
         return Duration.ofNanos(clockNs.getAsLong() - sinceNs);

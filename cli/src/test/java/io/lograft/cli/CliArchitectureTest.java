@@ -24,11 +24,12 @@ final class CliArchitectureTest {
             .orShould()
             .callMethod(ServiceLoader.class, "load", Class.class);
 
-    /** The others work on brokers, files and processes of this machine. */
+    /** The others work on brokers, files and processes of this machine, or run the controller's planner. */
     @ArchTest
     static final ArchRule MOST_COMMANDS_DO_NOT_KNOW_THE_BROKER = noClasses()
             .that()
-            .resideOutsideOfPackages("io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log")
+            .resideOutsideOfPackages(
+                    "io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log", "io.lograft.cli.planning")
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
                     .and(JavaClass.Predicates.resideOutsideOfPackages(
@@ -151,6 +152,7 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli",
                     "io.lograft.cli.kubernetes",
+                    "io.lograft.cli.reassign",
                     "io.lograft.cli.security",
                     REPORT,
                     TEXT,

@@ -234,6 +234,9 @@ class EveryCommandTest {
                         "4 intact objects with 8000 bytes of records in 2 partitions\n"
                                 + "note: topic größe has 6 leftover keys with 100 bytes"),
                 new Row(Cluster.TOPICS, "topic restore --help", "Usage: lograft topic restore"),
+                new Row(Cluster.TOPICS, "cluster balance status --help", "Usage: lograft cluster balance status"),
+                new Row(Cluster.TOPICS, "broker maintenance --help", "Usage: lograft broker maintenance"),
+                new Row(Cluster.TOPICS, "broker replace --help", "Usage: lograft broker replace"),
                 new Row(Cluster.TOPICS, "cluster restore --help", "Usage: lograft cluster restore"),
                 new Row(Cluster.TOPICS, "log dump --help", "Usage: lograft log dump"),
                 new Row(Cluster.TOPICS, "kafka import DIR/keins", "no such file: DIR/keins", 1));

@@ -104,6 +104,11 @@ public final class Admin implements QueueTopics {
         return new RestoreAdmin(calls);
     }
 
+    /** Healing and balancing: the status, maintenance, and the decommission or replacement of brokers. */
+    public BalanceAdmin balance() {
+        return new BalanceAdmin(calls);
+    }
+
     /** Events, load, settings of brokers, upgrade and backup. */
     public Operations operations() {
         return new Operations(calls);

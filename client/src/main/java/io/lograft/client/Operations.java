@@ -41,7 +41,7 @@ public final class Operations {
      *
      * @param index of the metadata change; the same at all brokers
      * @param time when the broker that answered learnt of it
-     * @param kind cluster, controller, broker, topic, partition or settings
+     * @param kind cluster, controller, broker, healing, topic, partition or settings
      */
     public record Event(long index, Instant time, String kind, String text) {}
 

@@ -69,6 +69,8 @@ class PlantedTroublesTest {
                     directory,
                     "offsets.topic.num.partitions=1",
                     "offsets.retention.minutes=1",
+                    // The planted troubles must last until their alerts have fired.
+                    "balance.mode=off",
                     "replica.lag.time.max.ms=3000");
             try (Prometheus watching = new Prometheus(directory.resolve("prometheus"), brokers);
                     Lograft connected = Lograft.connect(brokers.bootstrap())) {
@@ -96,6 +98,7 @@ class PlantedTroublesTest {
                         "CertificateAboutToExpire",
                         "CertificateExpiring",
                         "ClientThrottled",
+                        "HealingBlocked",
                         "LeaderUnreachable",
                         "MirrorBehind",
                         "MirrorFailed",

@@ -62,7 +62,8 @@ class SmallDiskTest {
     void theOthersLeadWhileABrokersDiskIsFull() throws Exception {
         mountAt(ClusterProcesses.logDirectory(directory, VICTIM));
         three.ids().forEach(id -> three.configure(id, "leader.rebalance.delay.ms=0"));
-        three.start(directory);
+        // Replicas must stay on the disk that fills up.
+        three.start(directory, "balance.mode=off");
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {
             ReplicatedTopics.create(
                     cluster.admin(), NewTopic.of(TOPIC).withPartitions(6).withReplication(3));

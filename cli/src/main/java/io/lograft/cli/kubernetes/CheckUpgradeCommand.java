@@ -3,6 +3,7 @@ package io.lograft.cli.kubernetes;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
+import io.lograft.cli.reassign.Evacuation;
 import io.lograft.client.Lograft;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
@@ -31,8 +32,14 @@ final class CheckUpgradeCommand extends KubernetesVerb {
             description = "The number of brokers after the change.")
     private int wanted;
 
+    @Option(
+            names = "--decommission",
+            description =
+                    "Decommission the brokers that would be removed, unless one of them votes. The cluster forgets them once they are stopped.")
+    private boolean decommissions;
+
     @Override
-    Result run(CliContext context, KubernetesApi api) throws IOException {
+    Result run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         int present = api.replicas(name);
         List<Boolean> isReady = new ArrayList<>();
         for (int pod = 0; pod < Math.min(present, wanted); pod++) {
@@ -42,6 +49,13 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         // Otherwise the brokers are not asked, because the change may be what repairs them.
         if (wanted < present) {
             try (Lograft cluster = context.connect()) {
+                if (decommissions && troubles.isEmpty()) {
+                    Evacuation.beforeRemoval(
+                            context,
+                            cluster.admin(),
+                            UpgradeRules.toDecommission(
+                                    cluster.admin().describeCluster().brokers(), present, wanted));
+                }
                 troubles.addAll(UpgradeRules.againstShrinking(
                         cluster.admin().describeCluster().brokers(), present, wanted));
             }

@@ -30,6 +30,16 @@ final class UpgradeRules {
         return troubles;
     }
 
+    /** The brokers whose pods would be removed. None if one of them votes, as the change is refused then anyway. */
+    static List<Integer> toDecommission(List<ClusterDescription.Broker> brokers, int from, int to) {
+        List<ClusterDescription.Broker> removed = brokers.stream()
+                .filter(broker -> broker.id() >= to && broker.id() < from)
+                .toList();
+        return removed.stream().anyMatch(ClusterDescription.Broker::isVoter)
+                ? List.of()
+                : removed.stream().map(ClusterDescription.Broker::id).toList();
+    }
+
     /**
      * A rolling update goes from the highest pod down, and waits only for the pods above the next one. So it would stop a
      * working broker while a lower one is down. If only the highest pods are down, the update replaces them first, which

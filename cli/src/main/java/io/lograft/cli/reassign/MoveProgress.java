@@ -38,19 +38,23 @@ final class MoveProgress implements AutoCloseable {
     void await(Admin admin, List<Move> begun, Predicate<TopicPartition> isAsked) throws InterruptedException {
         List<Move> moves = begun;
         while (!moves.isEmpty()) {
-            show(moves, Patience.throughOutage(admin::describeCluster));
+            show(moves, moves.size(), Patience.throughOutage(admin::describeCluster));
             moves = Patience.throughOutage(() -> Moves.underWay(admin, isAsked));
         }
     }
 
-    /** Shows the remaining moves, and waits a moment before the next look, longer from time to time. */
-    void show(List<Move> left, ClusterDescription cluster) throws InterruptedException {
+    /**
+     * Shows the remaining moves, and waits a moment before the next look, longer from time to time.
+     *
+     * @param leftCount of the partitions, including those whose moves have not begun
+     */
+    void show(List<Move> left, int leftCount, ClusterDescription cluster) throws InterruptedException {
         long bytesLeft = left.stream().mapToLong(Move::bytesLeft).sum();
-        partitions = Math.max(partitions, left.size());
+        partitions = Math.max(partitions, leftCount);
         bytes = Math.max(bytes, bytesLeft);
         if (partitions > 0) {
             show(
-                    partitions - left.size() + " of " + Amount.of(partitions, "partition"),
+                    partitions - leftCount + " of " + Amount.of(partitions, "partition"),
                     bytesLeft,
                     obstacle(left, cluster));
         }

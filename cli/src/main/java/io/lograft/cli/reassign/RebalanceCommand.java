@@ -6,13 +6,14 @@ import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
+import io.lograft.cli.planning.CommandPlans;
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.reassign.ReassignmentOptions;
-import io.lograft.metadata.placement.BalancePlan;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Amount;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;
@@ -21,8 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  lograft cluster rebalance --dry-run"})
 public final class RebalanceCommand extends ReassignVerb {
+    /** For a cluster that has no balance.copy.bytes.per.second yet. */
     private static final long COPY_BYTES_PER_SECOND = 50_000_000;
 
     @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
@@ -46,16 +47,11 @@ public final class RebalanceCommand extends ReassignVerb {
             converter = ByteRate.class,
             paramLabel = "BYTES_PER_SECOND",
             description = "The total rate at which each leader sends to new replicas. Default: the rate at which"
-                    + " clients write to those partitions, plus 50 MB a second.")
+                    + " clients write to those partitions, plus balance.copy.bytes.per.second.")
     private Long throttle;
 
     /** A partition with the load that its leader reports. */
-    private record Loaded(TopicPartition name, List<Integer> replicas, Operations.Load load) {
-        BalancePlan.Part weighed() {
-            return new BalancePlan.Part(
-                    name, replicas, load.sizeBytes(), load.producedBytesRate(), load.fetchedBytesRate());
-        }
-    }
+    private record Loaded(TopicPartition name, List<Integer> replicas, Operations.Load load) {}
 
     /** The replicas, leaderships and load of a broker. */
     private record Holding(int replicas, int leaders, Operations.Load load) {
@@ -91,23 +87,28 @@ public final class RebalanceCommand extends ReassignVerb {
         long asked = throttle(throttle);
         Admin admin = cluster.admin();
         ClusterDescription described = admin.describeCluster();
-        SortedMap<Integer, String> racks = racks(described);
-        Set<Integer> full = described.brokers().stream()
-                .filter(broker -> broker.fullDirectories() > 0)
-                .map(ClusterDescription.Broker::id)
-                .collect(Collectors.toSet());
-        List<Loaded> parts = parts(admin, racks.keySet());
-        Map<TopicPartition, List<Integer>> targets =
-                BalancePlan.of(parts.stream().map(Loaded::weighed).toList(), racks, full);
+        Set<Integer> live = live(described);
+        Operations.ClusterLoad load = admin.operations().load();
+        List<TopicDescription> topics = Moves.topics(admin);
+        List<Loaded> parts = parts(topics, load, live);
+        boolean asksController = described.metadataVersion() >= MetadataVersion.STORED_PROCEDURES;
+        Map<TopicPartition, List<Integer>> targets;
+        if (asksController) {
+            targets =
+                    isDryRun ? admin.balance().planRebalance() : admin.balance().rebalance(asked);
+        } else {
+            targets = CommandPlans.rebalance(described, topics, load);
+        }
         Operations.Load copied = parts.stream()
                 .flatMap(part -> targets.getOrDefault(part.name(), List.of()).stream()
                         .filter(broker -> !part.replicas().contains(broker))
                         .map(broker -> part.load()))
                 .reduce(Operations.Load.NONE, Operations.Load::plus);
+        long copyRate = asksController ? admin.balance().status().copyBytesPerSecond() : COPY_BYTES_PER_SECOND;
         // A replica that gets less than clients write never catches up.
-        long limit = asked > 0 ? asked : COPY_BYTES_PER_SECOND + Math.round(copied.producedBytesRate());
+        long limit = asked > 0 ? asked : copyRate + Math.round(copied.producedBytesRate());
 
-        List<BrokerChange> brokers = racks.keySet().stream()
+        List<BrokerChange> brokers = live.stream()
                 .map(id -> new BrokerChange(
                         id,
                         Holding.of(id, parts, Map.of()).json(),
@@ -115,7 +116,7 @@ public final class RebalanceCommand extends ReassignVerb {
                 .toList();
         context.print(Result.of(
                 new Rebalance(isDryRun, copied.sizeBytes(), limit, brokers, ReassignmentFile.json(targets)), out -> {
-                    print(out, racks.keySet(), parts, targets);
+                    print(out, live, parts, targets);
                     out.println(
                             targets.isEmpty()
                                     ? "the cluster is balanced"
@@ -127,33 +128,34 @@ public final class RebalanceCommand extends ReassignVerb {
 
         if (!isDryRun && !targets.isEmpty()) {
             context.out().flush();
-            ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);
-            ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options.validateOnly()), false);
-            ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options), true);
+            if (!asksController) {
+                ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);
+                ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options.validateOnly()), false);
+                ExecuteCommand.failOnRefusal(admin.reassignPartitions(targets, options), true);
+            }
             ExecuteCommand.await(context, cluster, targets);
             context.err().println("done; preferred leaders take over within the next minutes");
         }
         return Result.NONE;
     }
 
-    private static SortedMap<Integer, String> racks(ClusterDescription cluster) {
-        SortedMap<Integer, String> racks = new TreeMap<>();
-        cluster.brokers().stream()
+    private static Set<Integer> live(ClusterDescription cluster) {
+        return cluster.brokers().stream()
                 .filter(broker -> !broker.isFenced() && !broker.isDraining() && !broker.isControllerOnly())
-                .forEach(broker -> racks.put(broker.id(), broker.rack()));
-        return racks;
+                .map(ClusterDescription.Broker::id)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Refuses a cluster that is not at rest, as a plan for it would be wrong a moment later. */
-    private static List<Loaded> parts(Admin admin, Set<Integer> brokers) {
-        Operations.ClusterLoad load = admin.operations().load();
+    private static List<Loaded> parts(
+            List<TopicDescription> topics, Operations.ClusterLoad load, Set<Integer> brokers) {
         if (!load.silentBrokers().isEmpty()) {
             throw new CliFailure(
                     "UNAVAILABLE",
                     "broker " + Table.numbers(load.silentBrokers()) + " did not report its load; try again");
         }
         List<Loaded> parts = new ArrayList<>();
-        for (TopicDescription topic : Moves.topics(admin)) {
+        for (TopicDescription topic : topics) {
             for (TopicDescription.Partition partition : topic.partitions()) {
                 TopicPartition name = new TopicPartition(topic.name(), partition.number());
                 List<Integer> away = partition.replicas().stream()

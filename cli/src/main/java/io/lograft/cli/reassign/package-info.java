@@ -1,8 +1,9 @@
 /**
- * {@code partition reassign …} and {@code broker decommission}: other replicas for partitions. {@link
- * io.lograft.cli.reassign.ReassignCommand} and {@link io.lograft.cli.reassign.DecommissionCommand} are the entries.
+ * The commands that give partitions other replicas: {@code partition reassign …}, {@code cluster rebalance}, {@code
+ * cluster balance status}, and {@code broker decommission}, {@code replace} and {@code maintenance}.
  *
- * <p>Package {@code metadata.placement} decides the moves. The commands ask the cluster by the public SDK, print, and
- * wait. They run on the main thread.
+ * <p>The controller decides most moves. Package {@code metadata.placement} makes the plan of a reassignment, and {@code
+ * cli.planning} those for an older cluster. The commands ask the cluster by the public SDK, print, and wait. They run on
+ * the main thread.
  */
 package io.lograft.cli.reassign;

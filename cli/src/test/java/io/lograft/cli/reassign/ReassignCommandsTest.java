@@ -291,6 +291,14 @@ class ReassignCommandsTest {
     }
 
     @Test
+    void aClusterThatIsNotUpgradedIsRebalancedByTheCommandItself() {
+        assertThat(run("cluster", "rebalance")).as(err).isZero();
+
+        assertThat(fake.all().values().stream().flatMap(List::stream)).containsExactlyInAnyOrder(1, 2, 3, 4);
+        assertThat(fake.requests()).allMatch(request -> request.getThrottleBytesPerSecond() >= 50_000_000);
+    }
+
+    @Test
     void aBrokerIsDecommissioned() {
         fake.partition("__internal", 0, 2);
         fake.onDrain(() -> fake.partition("new", 0, 2, 3));

@@ -92,7 +92,8 @@ class DiskFullTest {
     @Test
     void aClusterWithAFullBrokerGoesOnAndTheBrokerCatchesUpOnceThereIsRoom() throws Exception {
         mountLogs(2);
-        three.start(directory);
+        // Replicas must stay on the disk that fills up.
+        three.start(directory, "balance.mode=off");
         ReplicaFiles files;
         try (Lograft cluster = Lograft.connect(three.bootstrap())) {
             TestTopic.create(cluster);

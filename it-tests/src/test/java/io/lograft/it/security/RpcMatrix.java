@@ -109,6 +109,10 @@ abstract class RpcMatrix {
             DescribeAccess ExplainAccess DescribeSecurity | describe cluster
             ElectLeaders ReassignPartitions UpgradeMetadata SaveMetadata | alter cluster
             DrainBroker ForgetBroker AddVoter RemoveVoter TransferMetadataLeadership MoveReplica | alter cluster | broker_id: 99
+            DescribeBalance | describe cluster
+            RebalanceCluster | alter cluster | validate_only: true
+            SetMaintenance RetireBroker | alter cluster | broker_id: 99
+            ReportDisks | brokers
             ListClients | describe cluster
             DiagnoseBroker | describe cluster, describe-configs cluster | | events.txt
             DescribeMirrors | describe cluster

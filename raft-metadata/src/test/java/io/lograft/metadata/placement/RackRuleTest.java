@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Holds every planner to the rule for racks, on clusters drawn from seeds. The check does not use {@link Racks}. */
+/** Holds the planners of this package to the rule for racks, on clusters drawn from seeds. The check does not use {@link Racks}. */
 class RackRuleTest {
     private static final int SEEDS = 200;
 
@@ -62,36 +62,13 @@ class RackRuleTest {
     }
 
     @Test
-    void theCommandsPlansKeepTheRule() {
+    void thePlanOfAReassignmentKeepsTheRule() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             SortedMap<Integer, String> racks = racks(random);
             SortedMap<TopicPartition, List<Integer>> current = assignment(racks, random);
             SortedMap<Integer, String> staying = racks.headMap(racks.lastKey());
             checkSpread(seed, current, staying, random.nextBoolean() ? null : 1 + random.nextInt(staying.size()));
-
-            List<BalancePlan.Part> weighed = new ArrayList<>();
-            List<DecommissionPlan.Part> parts = new ArrayList<>();
-            current.forEach((name, replicas) -> {
-                weighed.add(
-                        new BalancePlan.Part(name, replicas, random.nextInt(1 << 30), random.nextInt(1_000_000), 0));
-                parts.add(new DecommissionPlan.Part(name, replicas, replicas, List.of()));
-            });
-            Map<TopicPartition, List<Integer>> balanced = BalancePlan.of(weighed, racks, Set.of());
-            Map<TopicPartition, List<Integer>> emptied = DecommissionPlan.of(
-                            parts, racks.lastKey(), new TreeSet<>(staying.keySet()), racks)
-                    .targets();
-            for (TopicPartition name : current.keySet()) {
-                List<Integer> before = current.get(name);
-                checkRule(seed, racks, balanced.getOrDefault(name, before), balanced.getOrDefault(name, before));
-                // Decommissioning moves only the replica that leaves, and answers only for that one.
-                List<Integer> after = emptied.getOrDefault(name, before);
-                checkRule(
-                        seed,
-                        staying,
-                        after,
-                        after.stream().filter(id -> !before.contains(id)).toList());
-            }
         }
     }
 

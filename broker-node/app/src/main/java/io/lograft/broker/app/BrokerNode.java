@@ -16,6 +16,7 @@ import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.app.member.ClusterMemberSettings;
 import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.app.member.RememberedVoters;
 import io.lograft.broker.app.process.OpenFileLimit;
 import io.lograft.broker.app.process.Resources;
 import io.lograft.broker.app.remote.RemoteStorage;
@@ -93,6 +94,8 @@ public final class BrokerNode implements AutoCloseable {
     private final EventLoopGroup fetchLoops;
     private final SystemThreads systemThreads;
     private final LogStorages storages;
+    private final RememberedVoters rememberedVoters;
+    private final Executor votersWriter;
     private final ClusterMember member;
     private final BrokerSession session;
     private final Compactor compactor;
@@ -107,6 +110,7 @@ public final class BrokerNode implements AutoCloseable {
     private final NodeInsight insight;
     private final NodeMirrors mirrors;
     private final NodeRegistry schemas;
+    private final NodeBalance balance;
     private final ConsoleHandler console;
 
     /**
@@ -127,6 +131,8 @@ public final class BrokerNode implements AutoCloseable {
             node.schemas.start(node.metadataLoop, node.metrics);
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
+            node.balance.start(node.metrics);
+            new NodeCopyRates(node.member, node.metrics, node.balance::settings).start();
             VoterPorts.checkRaftListener(node.config);
             node.kafka.reserve(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
             VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
@@ -163,8 +169,11 @@ public final class BrokerNode implements AutoCloseable {
                         config.storage().directories(),
                         OpenFileLimit.openFiles(config.storage().openFilesMax())));
         systemThreads = new SystemThreads(transport.threads(), fatal);
+        rememberedVoters = new RememberedVoters(
+                DirectoryLayout.quorum(config).dir(), config.metadata().voters());
+        votersWriter = systemThreads.workers("known-voters", 1);
         member = new ClusterMember(
-                ClusterMemberSettings.of(config, WRITE_LOOPS, storages, this::ownListener),
+                ClusterMemberSettings.of(config, WRITE_LOOPS, storages, this::ownListener, rememberedVoters.all()),
                 new ClusterMember.Environment(
                         systemThreads, Clock.SYSTEM, transport, storages, metrics, this::votersKnown, fatal),
                 ClusterMember.Interceptors.NONE);
@@ -208,6 +217,7 @@ public final class BrokerNode implements AutoCloseable {
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
                 .service(sharedServices.state(), sharedServices.replicas(), restores.startBackups(metrics), fatal);
         mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), fatal);
+        balance = new NodeBalance(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
         console = new ConsoleHandler(
                 new ConsoleAccess(
@@ -235,6 +245,7 @@ public final class BrokerNode implements AutoCloseable {
                                 mirrors.service(),
                                 schemas.clientService(),
                                 schemas.brokerService(),
+                                balance.service(sharedServices),
                                 storageService,
                                 restores.service(),
                                 insight.diagnostics(),
@@ -255,6 +266,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
         controller.votersAnnounced(voters, stalled);
+        votersWriter.execute(() -> rememberedVoters.remember(voters.addresses()));
     }
 
     private ClusterImage image() {

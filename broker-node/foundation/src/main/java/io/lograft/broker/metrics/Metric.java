@@ -63,6 +63,26 @@ public enum Metric {
             Type.COUNTER,
             "lograft_unclean_leader_elections",
             "How often this broker became a leader by an unclean election."),
+    BALANCE_MOVES(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_moving_partitions",
+            "Partitions that are moving to other brokers. Only the controller counts them."),
+    BALANCE_BYTES_LEFT(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_moves_remaining_bytes",
+            "What the moving partitions still have to copy. Only the controller counts it."),
+    HEALING_BLOCKED(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_healing_blocked_partitions",
+            "Partitions that cannot be healed or decommissioned unless an operator acts. Only the controller counts them."),
+    COPY_RATE(
+            Section.BROKER,
+            Type.GAUGE,
+            "lograft_copy_rate_ratio",
+            "The part of balance.copy.bytes.per.second that this broker may send. It is below 1 while copies slow its commits down."),
     STALLED_VOTERS(Section.BROKER, Type.GAUGE, "lograft_stalled_voters", "Voters whose metadata log does not advance."),
     IS_WITHOUT_ITS_VOTE(
             Section.BROKER,

@@ -91,6 +91,18 @@ public final class MicrometerMetrics implements BrokerMetrics, AutoCloseable {
                 .orElse(Double.NaN);
     }
 
+    /** The commits since the start, and the time that they took in all. */
+    public record Commits(long count, double totalMs) {
+        /** NaN if there was no commit since. */
+        public double meanMsSince(Commits before) {
+            return count == before.count ? Double.NaN : (totalMs - before.totalMs) / (count - before.count);
+        }
+    }
+
+    public Commits commits() {
+        return new Commits(commitTime.count(), commitTime.totalTime(TimeUnit.MILLISECONDS));
+    }
+
     /** Everything in the text format of Prometheus. */
     public String scrape() {
         MetricFamily commits = new MetricFamily(Metric.COMMIT_HISTOGRAM);

@@ -2,10 +2,13 @@ package io.lograft.broker.console;
 
 import io.lograft.access.Operation;
 import io.lograft.access.Resource;
+import io.lograft.broker.report.BalanceFindings;
+import io.lograft.broker.report.BalanceJson;
 import io.lograft.broker.report.BrokerFindings;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
+import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
@@ -20,6 +23,7 @@ record BrokerPages(Visit visit) {
     record BrokerPage(
             @Json.Flat ClusterJson.Broker broker,
             Optional<Absence> absence,
+            Optional<BalanceJson.BrokerFate> fate,
             List<String> nextSteps,
             Optional<String> denial,
             Optional<OwnView> own,
@@ -43,7 +47,11 @@ record BrokerPages(Visit visit) {
                 .filter(one -> one.id() == id)
                 .findFirst()
                 .orElseThrow(() -> new LograftException(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id));
-        Optional<Absence> absence = broker.isFenced() || broker.isDraining() ? absence(broker.id()) : Optional.empty();
+        Optional<BalanceDescription.Broker> fate =
+                BalanceFindings.ask(admin, cluster, "").flatMap(status -> status.broker(broker.id()));
+        Optional<Absence> absence = broker.isFenced() || broker.isDraining()
+                ? absence(broker.id(), fate.flatMap(BalanceDescription.Broker::downSince))
+                : Optional.empty();
         Optional<OwnView> own = Optional.empty();
         Optional<String> silence = Optional.empty();
         try {
@@ -58,18 +66,22 @@ record BrokerPages(Visit visit) {
         return new BrokerPage(
                 ClusterJson.broker(broker),
                 absence,
+                fate.map(BalanceJson::broker),
                 BrokerFindings.nextSteps(cluster, broker),
                 visit.denial(Operation.ALTER, Resource.CLUSTER),
                 own,
                 silence);
     }
 
-    private Optional<Absence> absence(int id) {
+    /** The controller's time stands in if the answering broker has started since. */
+    private Optional<Absence> absence(int id, Optional<Instant> downSince) {
         return visit.admin().describeFencing().stream()
                 .filter(fencing -> fencing.brokerId() == id)
                 .findFirst()
-                .map(fencing -> new Absence(
-                        fencing.reason(), fencing.since(), fencing.since().map(BrokerPages::ageMs)));
+                .map(fencing -> {
+                    Optional<Instant> since = fencing.since().or(() -> downSince);
+                    return new Absence(fencing.reason(), since, since.map(BrokerPages::ageMs));
+                });
     }
 
     private OwnView own(int id) {

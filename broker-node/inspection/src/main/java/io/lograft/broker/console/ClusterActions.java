@@ -2,6 +2,8 @@ package io.lograft.broker.console;
 
 import io.lograft.client.Admin;
 import io.lograft.client.BrokerDrain;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +26,26 @@ record ClusterActions(Admin admin, Query query) {
 
     void forget() {
         admin.forgetBroker(query.id("id"));
+    }
+
+    void beginMaintenance() {
+        int hours = query.id("hours");
+        if (hours == 0) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, "a maintenance lasts an hour or more");
+        }
+        admin.balance().beginMaintenance(query.id("id"), Duration.ofHours(hours));
+    }
+
+    void endMaintenance() {
+        admin.balance().endMaintenance(query.id("id"));
+    }
+
+    void replace() {
+        admin.balance().replace(query.id("id"), query.id("successor"), 0);
+    }
+
+    void cancelRetirement() {
+        admin.balance().cancelRetirement(query.id("id"));
     }
 
     void addVoter() {

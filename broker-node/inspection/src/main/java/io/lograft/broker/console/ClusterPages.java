@@ -1,14 +1,18 @@
 package io.lograft.broker.console;
 
 import io.lograft.broker.console.Query.Paged;
+import io.lograft.broker.report.BalanceFindings;
+import io.lograft.broker.report.BalanceJson;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.HealthReport;
 import io.lograft.broker.report.Json;
 import io.lograft.client.Admin;
+import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Operations;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** The JSON of the pages about the cluster as a whole, and events. */
 record ClusterPages(Admin admin, Query query) {
@@ -22,6 +26,9 @@ record ClusterPages(Admin admin, Query query) {
             TopicPages.Load load,
             List<Integer> silentBrokers,
             List<ClusterJson.Broker> brokers) {}
+
+    /** Without a status for a cluster that cannot heal yet, or has no controller. */
+    record BalancePage(List<String> sentences, Optional<BalanceJson> status) {}
 
     record Health(List<String> troubles) {}
 
@@ -48,6 +55,11 @@ record ClusterPages(Admin admin, Query query) {
                         load.partitions().values().stream().reduce(Operations.Load.NONE, Operations.Load::plus)),
                 load.silentBrokers(),
                 cluster.brokers().stream().map(ClusterJson::broker).toList());
+    }
+
+    BalancePage balance() {
+        Optional<BalanceDescription> status = BalanceFindings.ask(admin, admin.describeCluster(), "");
+        return new BalancePage(status.map(BalanceFindings::sentences).orElse(List.of()), status.map(BalanceJson::of));
     }
 
     /** For the mark that every page has. */

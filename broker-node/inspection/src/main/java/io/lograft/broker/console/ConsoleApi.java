@@ -23,12 +23,17 @@ final class ConsoleApi {
 
     ConsoleApi() {
         view("cluster", ClusterPages.ClusterPage.class, visit -> new ClusterPages(visit).cluster());
+        view("balance", ClusterPages.BalancePage.class, visit -> new ClusterPages(visit).balance());
         view("health", ClusterPages.Health.class, visit -> new ClusterPages(visit).health());
         view("broker", BrokerPages.BrokerPage.class, visit -> new BrokerPages(visit).broker());
         view("events", ClusterPages.EventList.class, visit -> new ClusterPages(visit).events());
         view("history", HistoryPages.Charts.class, visit -> new HistoryPages(visit).history());
         change("drain-broker", ClusterActions.Drained.class, visit -> new ClusterActions(visit).drain());
         change("forget-broker", visit -> new ClusterActions(visit).forget());
+        change("begin-maintenance", visit -> new ClusterActions(visit).beginMaintenance());
+        change("end-maintenance", visit -> new ClusterActions(visit).endMaintenance());
+        change("replace-broker", visit -> new ClusterActions(visit).replace());
+        change("cancel-retirement", visit -> new ClusterActions(visit).cancelRetirement());
         change("add-voter", visit -> new ClusterActions(visit).addVoter());
         change("remove-voter", visit -> new ClusterActions(visit).removeVoter());
         change("make-controller", visit -> new ClusterActions(visit).makeController());

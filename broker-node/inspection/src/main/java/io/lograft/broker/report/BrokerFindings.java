@@ -1,6 +1,7 @@
 package io.lograft.broker.report;
 
 import io.lograft.client.ClusterDescription;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.model.Amount;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,11 @@ public final class BrokerFindings {
         List<String> steps = new ArrayList<>();
         steps.add("Start it again on " + broker.host() + ", or read its log if it is running. It catches up by itself."
                 + " Go on only if it is gone for good.");
+        if (cluster.metadataVersion() >= MetadataVersion.STORED_PROCEDURES
+                && (broker.replicaCount() > 0 || broker.isVoter())) {
+            steps.add("One command does all of the following, with another broker in its place: lograft broker replace "
+                    + broker.id() + " --with ID");
+        }
         if (broker.replicaCount() > 0) {
             steps.add("Move its " + Amount.of(broker.replicaCount(), "replica")
                     + " to other brokers, and add a broker first if too few are left: lograft broker decommission "

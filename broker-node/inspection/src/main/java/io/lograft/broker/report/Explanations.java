@@ -38,9 +38,13 @@ public record Explanations(Admin admin) {
         ClusterDescription cluster = admin.describeCluster();
         List<BrokerFencing> fencing = admin.describeFencing();
         Map<Integer, List<Finding>> ofStorage = ofStorage(topic);
+        Map<Integer, List<Finding>> ofBalance = BalanceFindings.ask(admin, cluster, topic.name())
+                .map(BalanceFindings::byPartition)
+                .orElse(Map.of());
         Map<Integer, List<Finding>> byNumber = new LinkedHashMap<>();
         for (TopicDescription.Partition partition : partitions) {
             List<Finding> findings = new ArrayList<>(PartitionFindings.of(topic, partition, cluster, fencing));
+            findings.addAll(ofBalance.getOrDefault(partition.number(), List.of()));
             findings.addAll(new TransactionInquiry(admin).aboutPartition(topic.name(), partition));
             findings.addAll(ofStorage.getOrDefault(partition.number(), List.of()));
             byNumber.put(partition.number(), findings);

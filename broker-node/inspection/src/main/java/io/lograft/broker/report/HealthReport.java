@@ -41,7 +41,7 @@ public record HealthReport(
     }
 
     /** A cluster in trouble may not answer all; its description says why. */
-    private static <T> Optional<T> ifAnswered(Supplier<T> question) {
+    static <T> Optional<T> ifAnswered(Supplier<T> question) {
         try {
             return Optional.of(question.get());
         } catch (LograftException unknown) {

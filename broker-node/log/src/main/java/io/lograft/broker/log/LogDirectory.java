@@ -331,6 +331,11 @@ public final class LogDirectory implements AutoCloseable {
         return store.totalBytes();
     }
 
+    /** See {@link FileStore#reservedBytes}. */
+    public long reservedBytes() throws IOException {
+        return store.reservedBytes();
+    }
+
     /**
      * The high watermark that was checkpointed last, as far as it is of the log that is there now: not beyond a later
      * truncation, nor of a log that had the name before. 0 if there is none.

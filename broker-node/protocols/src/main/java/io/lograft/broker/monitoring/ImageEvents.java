@@ -3,7 +3,9 @@ package io.lograft.broker.monitoring;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
+import io.lograft.metadata.command.HealingState;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -96,6 +98,12 @@ final class ImageEvents {
         if (!state.equals(before.broker(id).map(ImageEvents::state).orElse(""))) {
             add("broker", "broker " + id + " " + state);
         }
+        now.broker(id)
+                .ifPresent(broker -> HealingEvents.between(
+                                id,
+                                before.broker(id).map(BrokerImage::healing).orElse(HealingState.NONE),
+                                broker.healing())
+                        .forEach(text -> add("healing", text)));
     }
 
     private static String state(BrokerImage broker) {
@@ -189,7 +197,10 @@ final class ImageEvents {
                 || !partition.replicaIds().equals(former.replicaIds())) {
             changes.add(partition
                     .reassignment()
-                    .map(move -> "moving to brokers " + move.target())
+                    .map(move -> "moving to brokers " + move.target()
+                            + (move.reason() == MoveReason.OPERATOR
+                                    ? ""
+                                    : ", because " + move.reason().clause()))
                     .orElse("on brokers " + partition.replicaIds()));
         }
         return changes;

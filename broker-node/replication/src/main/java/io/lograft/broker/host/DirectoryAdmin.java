@@ -56,9 +56,11 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
     private static Directory online(DirectoryHosts.Host host) {
         long usableBytes = -1;
         long totalBytes = -1;
+        long reservedBytes = 0;
         try {
             usableBytes = host.storage().directory().usableBytes();
             totalBytes = host.storage().directory().totalBytes();
+            reservedBytes = host.storage().directory().reservedBytes();
         } catch (IOException unknown) {
             // Said by -1; whether the directory can be used is not decided by this.
             usableBytes = -1;
@@ -71,7 +73,8 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
                         .collect(Collectors.toMap(
                                 PartitionRuntime::id, replica -> replica.log().sizeBytes())),
                 usableBytes,
-                totalBytes);
+                totalBytes,
+                reservedBytes);
     }
 
     @Override

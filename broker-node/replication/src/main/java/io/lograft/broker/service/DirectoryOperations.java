@@ -24,6 +24,7 @@ public interface DirectoryOperations {
      * @param id empty where it could not be read
      * @param replicaBytes the size of each replica in it
      * @param usableBytes of its disk, -1 where not known
+     * @param reservedBytes of its disk that are neither used nor usable
      */
     record Directory(
             String path,
@@ -31,7 +32,18 @@ public interface DirectoryOperations {
             State state,
             Map<PartitionId, Long> replicaBytes,
             long usableBytes,
-            long totalBytes) {
+            long totalBytes,
+            long reservedBytes) {
+        /** On a disk of which all is used or usable. */
+        public Directory(
+                String path,
+                String id,
+                State state,
+                Map<PartitionId, Long> replicaBytes,
+                long usableBytes,
+                long totalBytes) {
+            this(path, id, state, replicaBytes, usableBytes, totalBytes, 0);
+        }
 
         /** Bytes of all replicas in it. */
         public long sizeBytes() {

@@ -227,6 +227,10 @@ public final class ClusterMember {
         return peers;
     }
 
+    public LeaderConnections leaders() {
+        return leaders;
+    }
+
     public ReplicationServer followers() {
         return followers;
     }

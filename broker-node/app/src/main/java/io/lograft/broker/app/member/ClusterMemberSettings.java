@@ -21,10 +21,14 @@ public final class ClusterMemberSettings {
     private ClusterMemberSettings() {}
 
     public static ClusterMember.Settings of(
-            BrokerConfig config, int partitionLoops, LogStorages storages, Supplier<InetSocketAddress> listener) {
+            BrokerConfig config,
+            int partitionLoops,
+            LogStorages storages,
+            Supplier<InetSocketAddress> listener,
+            List<VoterAddress> voters) {
         StorageConfig storage = config.storage();
         return new ClusterMember.Settings(
-                session(config, storages, listener),
+                session(config, storages, listener, voters),
                 new ReplicaDefaults(
                         -1, storage.log(), storage.produce(), config.remote().tier()),
                 replica(config),
@@ -38,10 +42,12 @@ public final class ClusterMemberSettings {
     }
 
     private static SessionConfig session(
-            BrokerConfig config, LogStorages storages, Supplier<InetSocketAddress> listener) {
+            BrokerConfig config,
+            LogStorages storages,
+            Supplier<InetSocketAddress> listener,
+            List<VoterAddress> voters) {
         NetworkConfig network = config.network();
         String raft = config.isVoter() ? network.raft().toString() : "";
-        List<VoterAddress> voters = config.metadata().voters();
         return new SessionConfig(
                 config.brokerId(),
                 UUID::randomUUID,

@@ -70,6 +70,11 @@ public interface FileStore {
     /** Size of the disk, used or not. */
     long totalBytes() throws IOException;
 
+    /** The part of the disk that is neither used nor usable, such as what the file system keeps for root. */
+    default long reservedBytes() throws IOException {
+        return 0;
+    }
+
     /**
      * Takes the lock of that name for this process and this store object. Empty if another holds it. Released by
      * closing, or by the death of the process.

@@ -256,6 +256,11 @@ public final class NioFileStore implements FileStore {
         return disk().getTotalSpace();
     }
 
+    @Override
+    public long reservedBytes() throws IOException {
+        return Math.max(0, disk().getUnallocatedSpace() - disk().getUsableSpace());
+    }
+
     private java.nio.file.FileStore disk() throws IOException {
         if (disk.get() == null) {
             disk.set(Files.getFileStore(root));

@@ -19,6 +19,7 @@ import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.BalanceServiceGrpc;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
 import io.lograft.proto.v1.ControllerServiceGrpc;
@@ -250,6 +251,10 @@ final class RpcRules {
         users(AdminServiceGrpc.getDescribeFencingMethod()).onCluster(DESCRIBE);
         users(AdminServiceGrpc.getElectLeadersMethod()).onCluster(ALTER).changesMetadata();
         users(AdminServiceGrpc.getReassignPartitionsMethod()).onCluster(ALTER).changesMetadata();
+        users(BalanceServiceGrpc.getDescribeBalanceMethod()).onCluster(DESCRIBE);
+        users(BalanceServiceGrpc.getRebalanceClusterMethod()).onCluster(ALTER);
+        users(BalanceServiceGrpc.getSetMaintenanceMethod()).onCluster(ALTER);
+        users(BalanceServiceGrpc.getRetireBrokerMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getDrainBrokerMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getForgetBrokerMethod()).onCluster(ALTER);
         users(AdminServiceGrpc.getAddVoterMethod()).onCluster(ALTER);
@@ -356,6 +361,7 @@ final class RpcRules {
         brokers(ControllerServiceGrpc.getFindControllerMethod());
         brokers(ControllerServiceGrpc.getProbeMethod());
         brokers(ControllerServiceGrpc.getDescribeVoterMethod());
+        brokers(BalanceServiceGrpc.getReportDisksMethod());
         brokers(QuorumServiceGrpc.getChangeVotersMethod());
         brokers(QuorumServiceGrpc.getPrepareVoterMethod());
         brokers(TransactionPeerServiceGrpc.getConsultMethod());

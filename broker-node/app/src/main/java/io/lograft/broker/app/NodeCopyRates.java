@@ -1,0 +1,58 @@
+package io.lograft.broker.app;
+
+import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.balance.BalanceSettings;
+import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.metrics.MicrometerMetrics;
+import io.lograft.broker.replica.transport.CopySlowdown;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.function.Function;
+
+/** Keeps a broker's rates for copies at its setting, and lowers them while its commits are slow. Owned by: metadata loop. */
+final class NodeCopyRates {
+    private static final long LOOK_MS = 1_000;
+
+    private final ClusterMember member;
+    private final MicrometerMetrics metrics;
+    private final Function<ClusterImage, BalanceSettings> settings;
+    private final CopySlowdown slowdown = new CopySlowdown();
+    private MicrometerMetrics.Commits commits = new MicrometerMetrics.Commits(0, 0);
+    private long reservedBytes;
+    private volatile double share = 1;
+
+    NodeCopyRates(ClusterMember member, MicrometerMetrics metrics, Function<ClusterImage, BalanceSettings> settings) {
+        this.member = member;
+        this.metrics = metrics;
+        this.settings = settings;
+    }
+
+    /** To be called before the session starts, so that a broker that refills is throttled from its first byte. */
+    void start() {
+        metrics.register(Metric.COPY_RATE, () -> share);
+        member.session().addListener((before, now, records) -> {
+            if (before.metadataVersion() != now.metadataVersion()) {
+                limit(now);
+            }
+        });
+        member.loop().scheduleEvery(LOOK_MS, this::look);
+    }
+
+    private void look() {
+        MicrometerMetrics.Commits commitsNow = metrics.commits();
+        long reservedNow = member.followers().throttle().reservedBytes();
+        share = slowdown.next(commitsNow.meanMsSince(commits), reservedNow > reservedBytes);
+        commits = commitsNow;
+        reservedBytes = reservedNow;
+        limit(member.session().image());
+    }
+
+    /** A cluster that is not upgraded yet copies as fast as it did, since its operator cannot change the rate. */
+    private void limit(ClusterImage image) {
+        long rate = image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                ? 0
+                : settings.apply(image).copyBytesPerSecond();
+        member.followers().throttle().limit(rate, share);
+        member.leaders().intake().limit(rate);
+    }
+}

@@ -1,0 +1,95 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.Admin;
+import io.lograft.client.BalanceDescription;
+import io.lograft.client.ClusterDescription;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MoveReason;
+import io.lograft.model.Amount;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What the controller is healing and balancing, in words for a person. */
+public final class BalanceFindings {
+    private BalanceFindings() {}
+
+    /**
+     * Asks the controller about one topic, or about all for an empty name. Empty for a cluster that cannot heal yet or
+     * does not answer, so that the other findings are still shown.
+     */
+    public static Optional<BalanceDescription> ask(Admin admin, ClusterDescription cluster, String topic) {
+        return cluster.metadataVersion() < MetadataVersion.STORED_PROCEDURES || cluster.controllerId() < 0
+                ? Optional.empty()
+                : HealthReport.ifAnswered(() -> admin.balance().status(topic));
+    }
+
+    /** What happens to each broker, what moves, and what stays. Empty for a cluster at rest. */
+    public static List<String> sentences(BalanceDescription status) {
+        List<String> sentences = new ArrayList<>();
+        status.brokers().forEach(broker -> sentences.add("broker " + broker.id() + " " + broker.outlook()));
+        Map<String, List<BalanceDescription.Move>> byCause = status.moves().stream()
+                .collect(Collectors.groupingBy(
+                        move -> (move.isAdvice() ? " worth moving with balance.mode=heal" : " moving") + ", because "
+                                + move.why(),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        byCause.forEach((cause, moves) -> sentences.add(Amount.present(moves.size(), "partition") + cause + " ("
+                + timeLeft(Collections.max(
+                        moves,
+                        Comparator.comparing((BalanceDescription.Move move) ->
+                                        move.waitsFor().isPresent())
+                                .thenComparing(BalanceDescription.Move::timeLeft)))
+                + ")"));
+        if (status.moveCount() > status.moves().size()) {
+            sentences.add(Amount.present(status.moveCount() - status.moves().size(), "more partition") + " moving");
+        }
+        status.holdups().forEach(holdup -> sentences.add(sentence(holdup)));
+        return sentences;
+    }
+
+    /** Which partitions stay, why, and what to do about it. */
+    public static String sentence(BalanceDescription.Holdup holdup) {
+        return Amount.present(holdup.partitionCount(), "partition") + " not moving ("
+                + Amount.some(holdup.partitions(), holdup.partitionCount()) + "): " + holdup.text()
+                + (holdup.cure().isEmpty() ? "" : " -> " + holdup.cure());
+    }
+
+    /** Such as "about 3 min", or what the move waits for. */
+    public static String timeLeft(BalanceDescription.Move move) {
+        return move.waitsFor()
+                .map(broker -> "until broker " + broker + " is back")
+                .orElseGet(() ->
+                        "about " + Amount.ofSeconds(Math.max(1, move.timeLeft().toSeconds())));
+    }
+
+    /** The findings by the numbers of the partitions, from the status of one topic. */
+    static Map<Integer, List<Finding>> byPartition(BalanceDescription status) {
+        Map<Integer, List<Finding>> findings = new HashMap<>();
+        for (BalanceDescription.Move move : status.moves()) {
+            if (!move.reason().equals(MoveReason.OPERATOR.name())) {
+                String where = " to brokers " + Amount.some(move.targetReplicas()) + ", because " + move.why();
+                findings.computeIfAbsent(move.partition().partition(), first -> new ArrayList<>())
+                        .add(
+                                move.isAdvice()
+                                        ? new Finding(
+                                                "is worth moving" + where,
+                                                "lograft broker config --set balance.mode=heal")
+                                        : Finding.passing("is being moved by the controller" + where + " ("
+                                                + timeLeft(move) + ")"));
+            }
+        }
+        status.holdups()
+                .forEach(holdup -> holdup.partitions()
+                        .forEach(
+                                partition -> findings.computeIfAbsent(partition.partition(), first -> new ArrayList<>())
+                                        .add(new Finding("is not being moved: " + holdup.text(), holdup.cure()))));
+        return findings;
+    }
+}

@@ -1,0 +1,99 @@
+package io.lograft.broker.report;
+
+import io.lograft.client.BalanceDescription;
+import io.lograft.model.TopicPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The controller's status of healing and balancing, as a document. */
+public record BalanceJson(
+        String mode,
+        long copyBytesPerSecond,
+        List<String> notes,
+        List<BrokerFate> brokers,
+        int moveCount,
+        List<ExplainedMove> moves,
+        List<StayingPartitions> holdups) {
+
+    /** What happens to a broker. */
+    public record BrokerFate(
+            int brokerId,
+            String outlook,
+            Optional<Instant> downSinceMs,
+            Optional<Instant> deadAtMs,
+            Optional<Instant> maintenanceUntilMs,
+            boolean retiring,
+            Optional<Integer> successorId) {}
+
+    /** A move with its reason. */
+    public record ExplainedMove(
+            String topic,
+            int partition,
+            List<Integer> formerReplicas,
+            List<Integer> targetReplicas,
+            String reason,
+            String why,
+            boolean advice,
+            long bytesLeft,
+            Duration timeLeftMs,
+            Optional<Integer> waitsFor) {}
+
+    /** Partitions that stay for the same cause. */
+    public record StayingPartitions(
+            int brokerId,
+            String obstacle,
+            String text,
+            Optional<String> cure,
+            boolean blocking,
+            int partitionCount,
+            List<String> partitions) {}
+
+    public static BalanceJson of(BalanceDescription status) {
+        return new BalanceJson(
+                status.mode(),
+                status.copyBytesPerSecond(),
+                status.notes(),
+                status.brokers().stream().map(BalanceJson::broker).toList(),
+                status.moveCount(),
+                status.moves().stream().map(BalanceJson::move).toList(),
+                status.holdups().stream().map(BalanceJson::holdup).toList());
+    }
+
+    public static BrokerFate broker(BalanceDescription.Broker broker) {
+        return new BrokerFate(
+                broker.id(),
+                broker.outlook(),
+                broker.downSince(),
+                broker.deadAt(),
+                broker.maintenanceUntil(),
+                broker.isRetiring(),
+                broker.successor());
+    }
+
+    private static ExplainedMove move(BalanceDescription.Move move) {
+        return new ExplainedMove(
+                move.partition().topic(),
+                move.partition().partition(),
+                move.formerReplicas(),
+                move.targetReplicas(),
+                move.reason(),
+                move.why(),
+                move.isAdvice(),
+                move.bytesLeft(),
+                move.timeLeft(),
+                move.waitsFor());
+    }
+
+    private static StayingPartitions holdup(BalanceDescription.Holdup holdup) {
+        return new StayingPartitions(
+                holdup.brokerId(),
+                holdup.obstacle(),
+                holdup.text(),
+                Optional.of(holdup.cure()).filter(cure -> !cure.isEmpty()),
+                holdup.isBlocking(),
+                holdup.partitionCount(),
+                holdup.partitions().stream().map(TopicPartition::toString).toList());
+    }
+}

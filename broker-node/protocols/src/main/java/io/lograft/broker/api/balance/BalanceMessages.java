@@ -1,0 +1,109 @@
+package io.lograft.broker.api.balance;
+
+import io.lograft.broker.balance.BalanceStatus;
+import io.lograft.broker.balance.BrokerOutlook;
+import io.lograft.metadata.command.PlannedMove;
+import io.lograft.metadata.command.Retirement;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.DescribeBalanceResponse;
+import io.lograft.proto.v1.RebalanceClusterResponse;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The controller's status and plans as clients get them. Pure. */
+final class BalanceMessages {
+    private static final int MOVES_MAX = 1_000;
+    private static final int EXAMPLES_MAX = 100;
+
+    private BalanceMessages() {}
+
+    /** All about one topic, or for an empty name the first of each kind. */
+    static DescribeBalanceResponse status(BalanceStatus status, String topic) {
+        Predicate<TopicPartition> isAsked =
+                partition -> topic.isEmpty() || partition.topic().equals(topic);
+        List<BalanceStatus.Move> moves = status.moves().stream()
+                .filter(move -> isAsked.test(move.partition()))
+                .toList();
+        DescribeBalanceResponse.Builder response = DescribeBalanceResponse.newBuilder()
+                .setMode(status.settings().mode().word())
+                .setCopyBytesPerSecond(status.settings().copyBytesPerSecond())
+                .addAllNotes(status.notes())
+                .addAllBrokers(
+                        status.brokers().stream().map(BalanceMessages::broker).toList())
+                .addAllMoves(moves.stream()
+                        .limit(topic.isEmpty() ? MOVES_MAX : moves.size())
+                        .map(BalanceMessages::move)
+                        .toList())
+                .setMoveCount(moves.size());
+        status.holdups().forEach((holdup, all) -> {
+            List<TopicPartition> held = all.stream().filter(isAsked).sorted().toList();
+            if (!held.isEmpty()) {
+                response.addHoldupsBuilder()
+                        .setBrokerId(holdup.broker().value())
+                        .setObstacle(holdup.obstacle().name())
+                        .setText(holdup.text())
+                        .setCure(holdup.cure())
+                        .setIsBlocking(holdup.isBlocking())
+                        .setPartitionCount(held.size())
+                        .addAllPartitions(held.stream()
+                                .limit(topic.isEmpty() ? EXAMPLES_MAX : held.size())
+                                .map(BalanceMessages::partition)
+                                .toList());
+            }
+        });
+        return response.build();
+    }
+
+    /** A topic that was deleted since is left out. */
+    static RebalanceClusterResponse plan(List<PlannedMove> moves, ClusterImage image) {
+        RebalanceClusterResponse.Builder response = RebalanceClusterResponse.newBuilder();
+        moves.forEach(move -> image.topic(move.partition().topic())
+                .ifPresent(topic -> response.addTargetsBuilder()
+                        .setTopic(topic.name())
+                        .setPartition(move.partition().partition())
+                        .addAllReplicas(numbers(move.targetIds()))));
+        return response.build();
+    }
+
+    private static DescribeBalanceResponse.Broker broker(BrokerOutlook outlook) {
+        DescribeBalanceResponse.Broker.Builder broker = DescribeBalanceResponse.Broker.newBuilder()
+                .setBrokerId(outlook.broker().value())
+                .setOutlook(outlook.text())
+                .setDownSinceMs(outlook.downSinceMs())
+                .setDeadAtMs(outlook.deadAtMs())
+                .setMaintenanceUntilMs(outlook.state().maintenanceUntilMs())
+                .setIsRetiring(outlook.state().retirement().isPresent());
+        outlook.state()
+                .retirement()
+                .flatMap(Retirement::successor)
+                .ifPresent(successor -> broker.setSuccessorId(successor.value()));
+        return broker.build();
+    }
+
+    private static DescribeBalanceResponse.Move move(BalanceStatus.Move move) {
+        DescribeBalanceResponse.Move.Builder message = DescribeBalanceResponse.Move.newBuilder()
+                .setPartition(partition(move.partition()))
+                .addAllFormerReplicas(numbers(move.from()))
+                .addAllTargetReplicas(numbers(move.to()))
+                .setReason(move.reason().name())
+                .setWhy(move.reason().clause())
+                .setIsAdvice(move.isAdvice())
+                .setBytesLeft(move.bytesLeft())
+                .setSecondsLeft(move.secondsLeft());
+        move.waitsFor().ifPresent(broker -> message.setWaitsFor(broker.value()));
+        return message.build();
+    }
+
+    private static DescribeBalanceResponse.Partition partition(TopicPartition name) {
+        return DescribeBalanceResponse.Partition.newBuilder()
+                .setTopic(name.topic())
+                .setPartition(name.partition())
+                .build();
+    }
+
+    private static List<Integer> numbers(List<BrokerId> brokers) {
+        return brokers.stream().map(BrokerId::value).toList();
+    }
+}

@@ -1,0 +1,195 @@
+package io.lograft.broker.api.balance;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.access.RefusedException;
+import io.lograft.broker.balance.RetirementSteps;
+import io.lograft.broker.balance.runtime.BalancerRuntime;
+import io.lograft.broker.service.ClusterState;
+import io.lograft.broker.service.CommandSubmitter;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Retirement;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.Failure;
+import io.lograft.proto.v1.BalanceServiceGrpc;
+import io.lograft.proto.v1.DescribeBalanceRequest;
+import io.lograft.proto.v1.DescribeBalanceResponse;
+import io.lograft.proto.v1.RebalanceClusterRequest;
+import io.lograft.proto.v1.RebalanceClusterResponse;
+import io.lograft.proto.v1.ReportDisksRequest;
+import io.lograft.proto.v1.ReportDisksResponse;
+import io.lograft.proto.v1.RetireBrokerRequest;
+import io.lograft.proto.v1.RetireBrokerResponse;
+import io.lograft.proto.v1.SetMaintenanceRequest;
+import io.lograft.proto.v1.SetMaintenanceResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves operators' orders and questions about healing and balancing. Safe for use by several threads. */
+public final class BalanceServiceApi extends BalanceServiceGrpc.BalanceServiceImplBase {
+    /** The controller may first ask all brokers, and then plan for many partitions. */
+    private static final long FORWARD_MS_MAX = 25_000;
+
+    /** Longer than any planned work takes. A slip of the hand must not turn healing off for good. */
+    private static final Duration MAINTENANCE_MAX = Duration.ofDays(30);
+
+    private final ClusterState state;
+    private final CommandSubmitter commands;
+    private final BalancerRuntime balancer;
+    private final DiskReports reports;
+    private final PeerCalls peers;
+
+    public BalanceServiceApi(
+            ClusterState state,
+            CommandSubmitter commands,
+            BalancerRuntime balancer,
+            DiskReports reports,
+            PeerCalls peers) {
+        this.state = state;
+        this.commands = commands;
+        this.balancer = balancer;
+        this.reports = reports;
+        this.peers = peers;
+    }
+
+    @Override
+    public void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceResponse> client) {
+        Responder.serve(
+                client,
+                () -> otherController(request.getIsForwarded())
+                        .map(controller -> peers.ask(
+                                controller,
+                                BalanceServiceGrpc.getDescribeBalanceMethod(),
+                                request.toBuilder().setIsForwarded(true).build(),
+                                FORWARD_MS_MAX))
+                        .orElseGet(() -> balancer.status()
+                                .thenApply(status -> BalanceMessages.status(status, request.getTopic()))));
+    }
+
+    @Override
+    public void rebalanceCluster(RebalanceClusterRequest request, StreamObserver<RebalanceClusterResponse> client) {
+        Responder.serve(client, () -> {
+            checkVersion();
+            checkThrottle(request.getThrottleBytesPerSecond());
+            return otherController(request.getIsForwarded())
+                    .map(controller -> peers.ask(
+                            controller,
+                            BalanceServiceGrpc.getRebalanceClusterMethod(),
+                            request.toBuilder().setIsForwarded(true).build(),
+                            FORWARD_MS_MAX))
+                    .orElseGet(() -> rebalance(request));
+        });
+    }
+
+    private CompletableFuture<RebalanceClusterResponse> rebalance(RebalanceClusterRequest request) {
+        return balancer.planRebalance(request.getThrottleBytesPerSecond())
+                .thenCompose(moves -> balancer.begin(request.getValidateOnly() ? List.of() : moves)
+                        .thenCompose(reply -> {
+                            if (!reply.isOk()) {
+                                throw new RefusedException(
+                                        ErrorCode.UNSAFE_CHANGE,
+                                        "not all moves have begun, because the cluster changed meanwhile: "
+                                                + reply.message());
+                            }
+                            // The caller looks for its moves at any broker next, and this waits until all brokers know
+                            // of them.
+                            return request.getValidateOnly()
+                                    ? CompletableFuture.completedFuture(reply)
+                                    : commands.submit(new MetadataCommand.NoOp());
+                        })
+                        .thenApply(spread -> BalanceMessages.plan(moves, state.image())));
+    }
+
+    /** The broker to pass a call on to. A call is passed on only once, so brokers that disagree do not send it round. */
+    private Optional<BrokerId> otherController(boolean isForwarded) {
+        return state.controller().filter(controller -> !isForwarded && !controller.equals(state.self()));
+    }
+
+    @Override
+    public void setMaintenance(SetMaintenanceRequest request, StreamObserver<SetMaintenanceResponse> client) {
+        Responder.serve(client, () -> {
+            checkVersion();
+            long durationMs = request.getDurationMs();
+            if (durationMs < 0 || durationMs > MAINTENANCE_MAX.toMillis()) {
+                throw new RefusedException(
+                        ErrorCode.INVALID_REQUEST,
+                        "a maintenance lasts up to " + MAINTENANCE_MAX.toDays() + " days, not " + durationMs + " ms");
+            }
+            long untilMs = durationMs == 0 ? 0 : System.currentTimeMillis() + durationMs;
+            return commands.submit(new MetadataCommand.SetMaintenance(
+                            broker(request.getBrokerId()).id(), untilMs))
+                    .thenApply(reply -> Responder.unlessRefused(
+                            reply,
+                            SetMaintenanceResponse.newBuilder()
+                                    .setUntilMs(untilMs)
+                                    .build()));
+        });
+    }
+
+    @Override
+    public void retireBroker(RetireBrokerRequest request, StreamObserver<RetireBrokerResponse> client) {
+        Responder.serve(client, () -> {
+            checkVersion();
+            BrokerImage broker = broker(request.getBrokerId());
+            Optional<Retirement> order = request.getCancels() ? Optional.empty() : Optional.of(order(request));
+            order.flatMap(wanted -> RetirementSteps.refusal(broker, wanted, state.voters()))
+                    .ifPresent(why -> {
+                        throw new RefusedException(ErrorCode.UNSAFE_CHANGE, why);
+                    });
+            return commands.submit(new MetadataCommand.RetireBroker(broker.id(), order))
+                    .thenApply(reply -> Responder.unlessRefused(reply, RetireBrokerResponse.getDefaultInstance()));
+        });
+    }
+
+    private Retirement order(RetireBrokerRequest request) {
+        checkThrottle(request.getThrottleBytesPerSecond());
+        Optional<BrokerId> successor = request.hasSuccessorId()
+                ? Optional.of(broker(request.getSuccessorId()).id())
+                : Optional.empty();
+        return new Retirement(
+                successor, request.getForgets() || successor.isPresent(), request.getThrottleBytesPerSecond());
+    }
+
+    @Override
+    public void reportDisks(ReportDisksRequest request, StreamObserver<ReportDisksResponse> client) {
+        Responder.serve(
+                client,
+                reports::own,
+                failure -> new Failure(
+                        ErrorCode.UNAVAILABLE,
+                        "broker " + state.self() + " cannot read its log directories now: " + failure));
+    }
+
+    private BrokerImage broker(int id) {
+        return Optional.of(id)
+                .filter(number -> number >= 0)
+                .map(BrokerId::new)
+                .flatMap(state.image()::broker)
+                .orElseThrow(() -> PeerCalls.unknown(id));
+    }
+
+    /** A controller of an earlier build would not understand the request well enough to say this. */
+    private void checkVersion() {
+        int version = state.image().metadataVersion();
+        if (version < MetadataVersion.STORED_PROCEDURES) {
+            throw new RefusedException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "this needs metadata version " + MetadataVersion.STORED_PROCEDURES + ", and the cluster has "
+                            + version + ". Once all brokers run this version: lograft metadata upgrade");
+        }
+    }
+
+    private static void checkThrottle(long bytesPerSecond) {
+        if (bytesPerSecond < 0) {
+            throw new RefusedException(
+                    ErrorCode.INVALID_REQUEST,
+                    "a throttle of " + bytesPerSecond + " bytes per second, must not be negative");
+        }
+    }
+}

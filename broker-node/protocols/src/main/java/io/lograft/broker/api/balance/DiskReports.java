@@ -1,0 +1,78 @@
+package io.lograft.broker.api.balance;
+
+import io.lograft.broker.balance.BrokerReport;
+import io.lograft.broker.service.DirectoryOperations;
+import io.lograft.broker.service.LocalReplicas;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.ReportDisksResponse;
+import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Makes this broker's report for the controller, and reads those of others. Safe for use by several threads. */
+public record DiskReports(DirectoryOperations directories, LocalReplicas replicas) {
+
+    CompletableFuture<ReportDisksResponse> own() {
+        List<DirectoryOperations.Move> moves = directories.moves().stream()
+                .filter(move -> move.state() == DirectoryOperations.MoveState.WAITING
+                        || move.state() == DirectoryOperations.MoveState.COPYING)
+                .toList();
+        return directories
+                .directories()
+                .thenApply(all -> ReportDisksResponse.newBuilder()
+                        .setIsMovingReplica(!moves.isEmpty())
+                        .addAllDisks(all.stream()
+                                .filter(directory -> directory.state() != DirectoryOperations.State.OFFLINE)
+                                .map(directory -> disk(directory, moves))
+                                .toList())
+                        .build());
+    }
+
+    private ReportDisksResponse.Disk disk(
+            DirectoryOperations.Directory directory, List<DirectoryOperations.Move> moves) {
+        long comingBytes = moves.stream()
+                .filter(move -> move.to().equals(directory.path()))
+                .mapToLong(move -> Math.max(0, move.totalBytes() - move.copiedBytes()))
+                .sum();
+        ReportDisksResponse.Disk.Builder disk = ReportDisksResponse.Disk.newBuilder()
+                .setDirectoryId(directory.id())
+                // So the controller finds a disk as full as df does.
+                .setTotalBytes(directory.usableBytes() < 0 ? -1 : directory.totalBytes() - directory.reservedBytes())
+                .setUsableBytes(directory.usableBytes() - comingBytes);
+        directory.replicaBytes().forEach((partition, bytes) -> {
+            ReportDisksResponse.Replica.Builder replica = disk.addReplicasBuilder()
+                    .setTopicId(WireBytes.topicId(partition.topic()))
+                    .setPartition(partition.partition())
+                    .setSizeBytes(bytes);
+            replicas.leader(partition)
+                    .map(leader -> leader.traffic().rates())
+                    .ifPresent(rates ->
+                            replica.setWrittenRate(rates.producedBytes()).setReadRate(rates.fetchedBytes()));
+        });
+        return disk.build();
+    }
+
+    /** Throws IllegalArgumentException for a malformed report. */
+    public static BrokerReport read(ReportDisksResponse report) {
+        List<BrokerReport.Disk> disks = new ArrayList<>();
+        Map<PartitionId, BrokerReport.Rates> rates = new HashMap<>();
+        for (ReportDisksResponse.Disk disk : report.getDisksList()) {
+            Map<PartitionId, Long> sizes = new HashMap<>();
+            for (ReportDisksResponse.Replica replica : disk.getReplicasList()) {
+                PartitionId partition =
+                        new PartitionId(WireBytes.topicId(replica.getTopicId()), replica.getPartition());
+                sizes.put(partition, replica.getSizeBytes());
+                if (replica.hasWrittenRate()) {
+                    rates.put(partition, new BrokerReport.Rates(replica.getWrittenRate(), replica.getReadRate()));
+                }
+            }
+            disks.add(new BrokerReport.Disk(
+                    DirectoryId.parse(disk.getDirectoryId()), disk.getTotalBytes(), disk.getUsableBytes(), sizes));
+        }
+        return new BrokerReport(disks, rates, report.getIsMovingReplica());
+    }
+}

@@ -1,0 +1,245 @@
+package io.lograft.cli.reassign;
+
+import io.lograft.broker.report.BalanceFindings;
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
+import io.lograft.cli.planning.CommandPlans;
+import io.lograft.client.Admin;
+import io.lograft.client.BalanceDescription;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.LograftException;
+import io.lograft.client.TopicDescription;
+import io.lograft.client.reassign.ReassignmentOptions;
+import io.lograft.client.reassign.ReassignmentOutcome;
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.TopicPartition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Sees to it that all replicas leave one broker, and shows the progress. From metadata version 6 on, the controller
+ * moves them, and this only gives the order and waits. In an older cluster it runs the planner itself. For one thread.
+ */
+public final class Evacuation {
+    /** The most plans that are made; one is enough unless topics are created meanwhile or another broker fails. */
+    private static final int ROUNDS_MAX = 20;
+
+    private static final int UNORDERED_LOOKS_MAX = 5;
+
+    private final CliContext context;
+    private final Admin admin;
+    private final int brokerId;
+    private final Patience patience;
+    private final Set<TopicPartition> moved = new HashSet<>();
+    private final Set<String> told = new HashSet<>();
+    private int rounds;
+    private int unorderedLooks;
+    private String lastRefusal = "new topics keep being created on it";
+
+    /** One look at the cluster. */
+    private record Sight(ClusterDescription cluster, List<TopicDescription> topics) {}
+
+    private interface Step {
+        void take(Sight sight) throws InterruptedException;
+    }
+
+    Evacuation(CliContext context, Admin admin, int brokerId, Patience patience) {
+        this.context = context;
+        this.admin = admin;
+        this.brokerId = brokerId;
+        this.patience = patience;
+    }
+
+    /** Empties and drains these brokers, and has the cluster forget them once they are stopped. */
+    public static void beforeRemoval(CliContext context, Admin admin, List<Integer> brokers)
+            throws InterruptedException {
+        List<Evacuation> all = brokers.stream()
+                .map(id -> new Evacuation(context, admin, id, Patience.unlimited()))
+                .toList();
+        for (Evacuation one : all) {
+            one.checkUnlessOrdered(brokers);
+        }
+        // All are ordered first, so that no replica moves to a broker that leaves next.
+        brokers.forEach(id -> admin.balance().decommissionAndForget(id, 0));
+        for (Evacuation one : all) {
+            one.await("decommission broker " + one.brokerId);
+            one.drain();
+        }
+    }
+
+    static Optional<ClusterDescription.Broker> find(ClusterDescription cluster, int id) {
+        return cluster.brokers().stream().filter(broker -> broker.id() == id).findFirst();
+    }
+
+    static ClusterDescription.Broker require(ClusterDescription cluster, int id) {
+        return find(cluster, id)
+                .orElseThrow(() -> new LograftException(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + id));
+    }
+
+    /** The partitions that this command has seen leave. */
+    int movedCount() {
+        return moved.size();
+    }
+
+    /** Throws if an order to empty these brokers could not be carried out. One that is stored has passed this before. */
+    void checkUnlessOrdered(List<Integer> retiring) throws InterruptedException {
+        Sight sight = look();
+        if (!isOrdered(Patience.throughOutage(admin.balance()::status))) {
+            plan(sight, retiring);
+        }
+        moved.addAll(held(sight));
+    }
+
+    /** Waits for the controller's moves, and says what holds them up. */
+    void await(String task) throws InterruptedException {
+        watch(task, sight -> {
+            moved.addAll(held(sight));
+            BalanceDescription status = checkedStatus();
+            status.holdups().stream()
+                    .filter(holdup -> holdup.isBlocking() && holdup.brokerId() == brokerId && told.add(holdup.text()))
+                    .forEach(holdup -> context.err().println("waiting: " + BalanceFindings.sentence(holdup)));
+        });
+    }
+
+    /** The controller's status. Throws if the order was taken back. */
+    BalanceDescription checkedStatus() throws InterruptedException {
+        BalanceDescription status = Patience.throughOutage(admin.balance()::status);
+        // One look is no proof: the controller may have forgotten the broker, and the answering broker not know yet.
+        boolean isUnordered = !isOrdered(status)
+                && find(Patience.throughOutage(admin::describeCluster), brokerId)
+                        .isPresent();
+        unorderedLooks = isUnordered ? unorderedLooks + 1 : 0;
+        if (unorderedLooks > UNORDERED_LOOKS_MAX) {
+            throw new CliFailure("NO_REASSIGNMENT", "somebody has cancelled the order to empty broker " + brokerId);
+        }
+        return status;
+    }
+
+    private boolean isOrdered(BalanceDescription status) {
+        return status.broker(brokerId)
+                .filter(BalanceDescription.Broker::isRetiring)
+                .isPresent();
+    }
+
+    /** Plans and begins the moves until none is left. */
+    void moveItself(String task, ReassignmentOptions options) throws InterruptedException {
+        watch(task, sight -> {
+            Map<TopicPartition, List<Integer>> targets = plan(sight, List.of(brokerId));
+            if (!targets.isEmpty()) {
+                begin(targets, options);
+            }
+        });
+    }
+
+    /** Drains the broker if it is live, and says whether it was. */
+    boolean drain() throws InterruptedException {
+        boolean isLive = find(Patience.throughOutage(admin::describeCluster), brokerId)
+                .filter(broker -> !broker.isFenced())
+                .isPresent();
+        if (isLive) {
+            Patience.throughOutage(() -> admin.drainBroker(brokerId));
+        }
+        return isLive;
+    }
+
+    private void watch(String task, Step step) throws InterruptedException {
+        try (MoveProgress progress = new MoveProgress(task, context.err())) {
+            while (true) {
+                Sight sight = look();
+                Set<TopicPartition> held = held(sight);
+                if (held.isEmpty()) {
+                    return;
+                }
+                step.take(sight);
+                progress.show(
+                        Patience.throughOutage(() -> Moves.underWay(admin, held::contains)),
+                        held.size(),
+                        sight.cluster());
+                if (patience.isOver()) {
+                    throw new CliFailure(
+                            "REQUEST_TIMED_OUT",
+                            "after " + patience.limit().toSeconds() + " s " + Amount.present(held.size(), "partition")
+                                    + " still on the way from broker " + brokerId
+                                    + "; the moves continue, and partition reassign status shows the progress");
+                }
+            }
+        }
+    }
+
+    private Sight look() throws InterruptedException {
+        return new Sight(
+                Patience.throughOutage(admin::describeCluster), Patience.throughOutage(() -> Moves.topics(admin)));
+    }
+
+    private Set<TopicPartition> held(Sight sight) {
+        return sight.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(partition -> partition.replicas().contains(brokerId))
+                        .map(partition -> new TopicPartition(topic.name(), partition.number())))
+                .collect(Collectors.toSet());
+    }
+
+    /** Throws where it cannot be done, or would leave a partition with fewer copies. */
+    private Map<TopicPartition, List<Integer>> plan(Sight sight, List<Integer> retiring) {
+        CommandPlans.Decommission plan = CommandPlans.decommission(sight.cluster(), sight.topics(), retiring);
+        List<TopicPartition> unplaced = plan.unplaced();
+        if (!unplaced.isEmpty()) {
+            List<BrokerId> takers = plan.takers();
+            String none = takers.isEmpty()
+                    ? "no other broker is live and not draining, which leaves no place for "
+                    : "of the other brokers, " + takers + " are live and not draining, and none of them is free for ";
+            throw unsafe(none + Amount.of(unplaced.size(), "partition") + ", which would have fewer replicas: "
+                    + StatusCommand.names(unplaced) + "; add a broker, or give them fewer replicas first");
+        }
+        List<TopicPartition> leaderless = plan.leaderless();
+        if (!leaderless.isEmpty() && rounds == 0) {
+            throw unsafe(Amount.present(leaderless.size(), "partition")
+                    + " without a leader that others could copy from: " + StatusCommand.names(leaderless)
+                    + "; start the brokers of their ISRs first, as topic describe shows them");
+        }
+        return plan.targets();
+    }
+
+    private CliFailure unsafe(String why) {
+        String before = rounds == 0
+                ? "broker " + brokerId + " stays as it is: "
+                : "broker " + brokerId + " has handed over some of its partitions, but not all: ";
+        return new CliFailure("UNSAFE_CHANGE", before + why);
+    }
+
+    /** Refusals end the command only before it has changed anything; the next rounds plan from the state at their time. */
+    private void begin(Map<TopicPartition, List<Integer>> targets, ReassignmentOptions options) {
+        if (rounds == ROUNDS_MAX) {
+            throw new CliFailure(
+                    "REQUEST_TIMED_OUT",
+                    "after " + rounds + " rounds " + Amount.present(targets.size(), "partition") + " still on broker "
+                            + brokerId + ": " + lastRefusal);
+        }
+        if (rounds == 0) {
+            refusal(admin.reassignPartitions(targets, options.validateOnly())).ifPresent(why -> {
+                throw new CliFailure(why.code().name(), "broker " + brokerId + " stays as it is: " + why.reason());
+            });
+        }
+        rounds++;
+        List<ReassignmentOutcome> outcomes = admin.reassignPartitions(targets, options);
+        outcomes.stream()
+                .filter(ReassignmentOutcome::isAccepted)
+                .forEach(outcome -> moved.add(outcome.topicPartition()));
+        refusal(outcomes).ifPresent(why -> lastRefusal = why.getMessage());
+    }
+
+    /** The first; a topic that was deleted meanwhile needs nothing. */
+    private static Optional<LograftException> refusal(List<ReassignmentOutcome> outcomes) {
+        return outcomes.stream()
+                .flatMap(outcome -> outcome.refusal().stream())
+                .filter(why -> why.code() != ErrorCode.UNKNOWN_TOPIC)
+                .findFirst();
+    }
+}

@@ -1,0 +1,36 @@
+package io.lograft.cli.reassign;
+
+import io.lograft.cli.ByteRate;
+import io.lograft.cli.Patience;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** A verb that takes all replicas from one broker. */
+abstract class EvacuationVerb extends ReassignVerb {
+    @Option(
+            names = "--throttle",
+            converter = ByteRate.class,
+            paramLabel = "BYTES_PER_SECOND",
+            description =
+                    "The total rate at which each leader sends to new replicas. Default: balance.copy.bytes.per.second.")
+    private Long throttle;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait until all are moved. Default: as long as it takes.")
+    private Integer timeoutSeconds;
+
+    /** 0 for none. */
+    final long throttle() {
+        return throttle(throttle);
+    }
+
+    /** Starts the time of {@code --timeout}. */
+    final Patience patience() {
+        if (timeoutSeconds != null && timeoutSeconds < 1) {
+            throw wrongUsage("--timeout " + timeoutSeconds + " is not 1 second or more");
+        }
+        return timeoutSeconds == null ? Patience.unlimited() : new Patience(Duration.ofSeconds(timeoutSeconds));
+    }
+}

@@ -1,0 +1,55 @@
+package io.lograft.cli.reassign;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.ClusterVerb;
+import io.lograft.cli.Result;
+import io.lograft.cli.TimeSpan;
+import io.lograft.client.Lograft;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code broker maintenance}. */
+@Command(
+        name = "maintenance",
+        description = {
+            "Announce that a broker may be down for a while, so that the cluster does not replace its replicas.",
+            "The maintenance ends by itself. It neither stops nor drains the broker."
+        },
+        footer = {"", "Example:", "  lograft broker maintenance 2 --for 4h"})
+public final class MaintenanceCommand extends ClusterVerb {
+    @Parameters(paramLabel = "ID", description = "Id of the broker.")
+    private int brokerId;
+
+    @Option(
+            names = "--for",
+            converter = TimeSpan.class,
+            paramLabel = "TIME",
+            description = "How long it lasts from now, such as 30m or 4h. At most 30d.")
+    private Duration duration;
+
+    @Option(names = "--end", description = "End the maintenance now.")
+    private boolean ends;
+
+    private record Maintenance(int brokerId, Optional<Instant> untilMs) {}
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) {
+        if (ends == (duration != null)) {
+            throw wrongUsage("give either --for TIME or --end");
+        }
+        if (ends || duration.isZero()) {
+            cluster.admin().balance().endMaintenance(brokerId);
+            return Result.of(
+                    new Maintenance(brokerId, Optional.empty()), "broker " + brokerId + " is not in maintenance");
+        }
+        Instant until = cluster.admin().balance().beginMaintenance(brokerId, duration);
+        return Result.of(
+                new Maintenance(brokerId, Optional.of(until)),
+                "broker " + brokerId + " is in maintenance until " + until.truncatedTo(ChronoUnit.SECONDS));
+    }
+}

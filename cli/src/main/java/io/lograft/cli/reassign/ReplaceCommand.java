@@ -1,0 +1,97 @@
+package io.lograft.cli.reassign;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
+import io.lograft.cli.Result;
+import io.lograft.cli.Table;
+import io.lograft.client.Admin;
+import io.lograft.client.BalanceDescription;
+import io.lograft.client.ClusterDescription;
+import io.lograft.client.Lograft;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.Amount;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code broker replace}. */
+@Command(
+        name = "replace",
+        description = {
+            "Give a broker's replicas and its vote to another broker, and forget it. It may be dead or running. A running"
+                    + " broker is drained, and is forgotten when you stop it.",
+            "The controller does the work. If this command ends early, the work continues. Run it again to wait for it."
+        },
+        footer = {"", "Example:", "  lograft broker replace 3 --with 4"})
+public final class ReplaceCommand extends EvacuationVerb {
+    private static final long PAUSE_MS = 250;
+
+    @Parameters(paramLabel = "OLD", description = "Id of the broker that leaves.")
+    private int oldId;
+
+    @Option(
+            names = "--with",
+            paramLabel = "NEW",
+            required = true,
+            description = "Id of the running broker that takes its place.")
+    private int newId;
+
+    private record Replaced(
+            int brokerId, int successorId, int partitionsMoved, boolean forgotten, List<Integer> voters) {}
+
+    @Override
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
+        long throttle = throttle();
+        Patience patience = patience();
+        Admin admin = cluster.admin();
+        ClusterDescription before = admin.describeCluster();
+        Evacuation.require(before, newId);
+        if (Evacuation.find(before, oldId).isEmpty()) {
+            return Result.of(
+                    new Replaced(oldId, newId, 0, true, before.voters()),
+                    "the cluster has no broker " + oldId + ", so there is nothing to replace");
+        }
+        Evacuation evacuation = new Evacuation(context, admin, oldId, patience);
+        // An older cluster refuses the order, and says what to do.
+        if (before.metadataVersion() >= MetadataVersion.STORED_PROCEDURES) {
+            evacuation.checkUnlessOrdered(List.of(oldId));
+        }
+        admin.balance().replace(oldId, newId, throttle);
+        evacuation.await("replace broker " + oldId);
+        ClusterDescription after = awaitLastSteps(admin, evacuation, patience);
+        boolean isForgotten = Evacuation.find(after, oldId).isEmpty();
+        return Result.of(new Replaced(oldId, newId, evacuation.movedCount(), isForgotten, after.voters()), out -> {
+            out.println("broker " + newId + " has replaced broker " + oldId + "; "
+                    + Amount.past(evacuation.movedCount(), "partition") + " moved, and the voters are "
+                    + Table.numbers(after.voters()));
+            out.println(
+                    isForgotten
+                            ? "broker " + oldId + " was removed from the cluster"
+                            : "now stop broker " + oldId
+                                    + ", on its machine: lograft broker stop; the cluster then forgets it");
+        });
+    }
+
+    /** Waits until the old broker is forgotten, or only waits for somebody to stop it. */
+    private ClusterDescription awaitLastSteps(Admin admin, Evacuation evacuation, Patience patience)
+            throws InterruptedException {
+        while (true) {
+            ClusterDescription cluster = Patience.throughOutage(admin::describeCluster);
+            if (!cluster.voters().contains(oldId)
+                    && Evacuation.find(cluster, oldId).stream().allMatch(old -> old.isDraining() && !old.isFenced())) {
+                return cluster;
+            }
+            BalanceDescription status = evacuation.checkedStatus();
+            if (!patience.pause(PAUSE_MS)) {
+                throw new CliFailure(
+                        "REQUEST_TIMED_OUT",
+                        "after " + patience.limit().toSeconds() + " s broker " + oldId + " "
+                                + status.broker(oldId)
+                                        .map(BalanceDescription.Broker::outlook)
+                                        .orElse("is not replaced yet"));
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.lograft.client;
+
+import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.BalanceServiceGrpc;
+import io.lograft.proto.v1.DescribeBalanceRequest;
+import io.lograft.proto.v1.RebalanceClusterRequest;
+import io.lograft.proto.v1.RetireBrokerRequest;
+import io.lograft.proto.v1.SetMaintenanceRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Watches and steers how a cluster heals and balances itself.
+ *
+ * <pre>{@code
+ * BalanceAdmin balance = cluster.admin().balance();
+ * balance.beginMaintenance(2, Duration.ofHours(4));
+ * balance.replace(3, 6, 0);
+ * balance.status().moves().forEach(move -> System.out.println(move.partition() + ": " + move.why()));
+ * }</pre>
+ *
+ * <p>An order returns once it is stored, and the controller then carries it out. Orders may be repeated, and need metadata
+ * version 6. A throttle is the bytes a second that each leader sends to new replicas. With 0, the brokers' {@code
+ * balance.copy.bytes.per.second} applies.
+ *
+ * <p>May be used by many threads at once; has no state and is not closed. All methods block, and throw {@link
+ * LograftException}.
+ */
+public final class BalanceAdmin {
+    private final AdminCalls calls;
+
+    BalanceAdmin(AdminCalls calls) {
+        this.calls = calls;
+    }
+
+    /** The status of the whole cluster. */
+    public BalanceDescription status() {
+        return status("");
+    }
+
+    /** The status with all moves and holdups of one topic, and no others. */
+    public BalanceDescription status(String topic) {
+        return BalanceDescription.of(calls.ask(
+                BalanceServiceGrpc.getDescribeBalanceMethod(),
+                DescribeBalanceRequest.newBuilder().setTopic(topic).build()));
+    }
+
+    /** The new replicas that {@link #rebalance} would give partitions now. */
+    public Map<TopicPartition, List<Integer>> planRebalance() {
+        return askToRebalance(RebalanceClusterRequest.newBuilder().setValidateOnly(true));
+    }
+
+    /** Begins all moves that even out the cluster, and returns the new replicas of the partitions that change. */
+    public Map<TopicPartition, List<Integer>> rebalance(long throttleBytesPerSecond) {
+        return askToRebalance(RebalanceClusterRequest.newBuilder().setThrottleBytesPerSecond(throttleBytesPerSecond));
+    }
+
+    /** Keeps a broker from counting as dead for this long, up to 30 days. Returns when that ends. */
+    public Instant beginMaintenance(int brokerId, Duration duration) {
+        if (duration.toMillis() <= 0) {
+            throw new IllegalArgumentException("a maintenance must last some time, not " + duration);
+        }
+        return Instant.ofEpochMilli(setMaintenance(brokerId, duration.toMillis()));
+    }
+
+    /** Ends a maintenance early. */
+    public void endMaintenance(int brokerId) {
+        setMaintenance(brokerId, 0);
+    }
+
+    /** Moves all replicas of a broker to the others, and then drains it. It keeps its vote. */
+    public void decommission(int brokerId, long throttleBytesPerSecond) {
+        retire(order(brokerId, throttleBytesPerSecond));
+    }
+
+    /** The same, and the cluster forgets the broker once it is stopped and does not vote. */
+    public void decommissionAndForget(int brokerId, long throttleBytesPerSecond) {
+        retire(order(brokerId, throttleBytesPerSecond).setForgets(true));
+    }
+
+    /** Gives a broker's replicas and its vote to another one. The cluster forgets it once it is stopped. */
+    public void replace(int brokerId, int successorId, long throttleBytesPerSecond) {
+        retire(order(brokerId, throttleBytesPerSecond).setSuccessorId(successorId));
+    }
+
+    /** Takes a decommission or a replacement back. Replicas and votes that have moved stay where they are. */
+    public void cancelRetirement(int brokerId) {
+        retire(order(brokerId, 0).setCancels(true));
+    }
+
+    private Map<TopicPartition, List<Integer>> askToRebalance(RebalanceClusterRequest.Builder request) {
+        Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+        calls.ask(BalanceServiceGrpc.getRebalanceClusterMethod(), request.build())
+                .getTargetsList()
+                .forEach(target -> targets.put(
+                        new TopicPartition(target.getTopic(), target.getPartition()),
+                        List.copyOf(target.getReplicasList())));
+        return targets;
+    }
+
+    private long setMaintenance(int brokerId, long durationMs) {
+        SetMaintenanceRequest request = SetMaintenanceRequest.newBuilder()
+                .setBrokerId(brokerId)
+                .setDurationMs(durationMs)
+                .build();
+        return calls.ask(BalanceServiceGrpc.getSetMaintenanceMethod(), request).getUntilMs();
+    }
+
+    private static RetireBrokerRequest.Builder order(int brokerId, long throttleBytesPerSecond) {
+        return RetireBrokerRequest.newBuilder().setBrokerId(brokerId).setThrottleBytesPerSecond(throttleBytesPerSecond);
+    }
+
+    private void retire(RetireBrokerRequest.Builder order) {
+        calls.ask(BalanceServiceGrpc.getRetireBrokerMethod(), order.build());
+    }
+}
