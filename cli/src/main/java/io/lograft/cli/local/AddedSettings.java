@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the lines that a person has added to the configuration of a local broker, so that the next start keeps them. */
 final class AddedSettings {
@@ -40,6 +43,24 @@ final class AddedSettings {
             }
         }
         return kept;
+    }
+
+    static boolean has(String text, Map<String, String> settings) {
+        return settings.entrySet().stream().allMatch(setting -> text.lines().anyMatch(line(setting)::equals));
+    }
+
+    /** The text with these settings in place of any that have their keys. */
+    static String with(String text, Map<String, String> settings) {
+        return Stream.concat(
+                        linesWithout(text, settings.keySet()).stream(),
+                        settings.entrySet().stream().map(AddedSettings::line))
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    /** A setting as a line of a properties file. */
+    static String line(Map.Entry<String, String> setting) {
+        return setting.getKey() + "="
+                + setting.getValue().replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
     }
 
     private static boolean isComment(String line) {

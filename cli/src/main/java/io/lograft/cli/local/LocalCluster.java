@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -352,6 +353,28 @@ public final class LocalCluster {
                 settings.entrySet().stream()
                         .map(setting -> setting.getKey() + "=" + setting.getValue())
                         .toList());
+    }
+
+    /** Writes settings into every broker's file. Changes nothing if one is wrong, or a running broker would miss it. */
+    void addSettings(List<String> sets) throws IOException {
+        Map<String, String> settings = layout.checked(sets);
+        Map<Path, String> texts = new LinkedHashMap<>();
+        for (int id : layout.brokerIds()) {
+            String former = AddedSettings.read(layout.configFile(id));
+            if (AddedSettings.has(former, settings)) {
+                continue;
+            }
+            if (process(id).isPresent()) {
+                throw new CliFailure(
+                        "INVALID_CONFIG",
+                        "broker " + id + " is running without these settings; run \"lograft local stop\" first");
+            }
+            texts.put(layout.configFile(id), AddedSettings.with(former, settings));
+        }
+        for (Map.Entry<Path, String> file : texts.entrySet()) {
+            Files.createDirectories(file.getKey().getParent());
+            Files.writeString(file.getKey(), file.getValue());
+        }
     }
 
     private void launch(int brokerId) throws IOException {

@@ -102,6 +102,12 @@ public final class LocalCommand implements Callable<Integer> {
                             description =
                                     "Turn on TLS, users and ACLs permanently. The certificates are created in DIR/security.")
                     boolean isSecure,
+            @Option(
+                            names = "--set",
+                            arity = "1..*",
+                            paramLabel = "KEY=VALUE",
+                            description = "A setting for every broker. It is kept in their files for later starts.")
+                    List<String> sets,
             @Mixin RemoteStorageOptions remoteStorage)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
@@ -119,6 +125,9 @@ public final class LocalCommand implements Callable<Integer> {
         }
         if (!remoteSettings.isEmpty()) {
             cluster.useRemoteStorage(remoteSettings);
+        }
+        if (sets != null) {
+            cluster.addSettings(sets);
         }
         List<Integer> started = cluster.start(TIMEOUT);
         double seconds = (System.nanoTime() - start) / 1e9;

@@ -1,6 +1,10 @@
 package io.lograft.cli.local;
 
+import io.lograft.broker.app.config.ConfigException;
+import io.lograft.broker.app.config.ConfigLoader;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.security.SecurityDirectory;
+import io.lograft.metadata.setting.SettingTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * How a cluster on this machine is laid out: from three numbers. Brokers are numbered from 1. At most five of
@@ -156,15 +161,41 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
                 "# Add your own settings here. They are kept.");
         StringBuilder text = new StringBuilder(ownComments.get(0) + "\n" + ownComments.get(1) + "\n");
         config(brokerId, extras)
-                .forEach((key, value) -> text.append(key)
-                        .append('=')
-                        .append(value.replace("\\", "\\\\"))
-                        .append('\n'));
+                .entrySet()
+                .forEach(setting -> text.append(AddedSettings.line(setting)).append('\n'));
         text.append(ownComments.get(2)).append('\n');
         AddedSettings.linesWithout(former, ownKeys(brokerId)).stream()
                 .filter(line -> !ownComments.contains(line))
                 .forEach(line -> text.append(line).append('\n'));
         return text.toString();
+    }
+
+    /** The settings of {@code --set} by key. Throws unless a broker of this cluster would start with them. */
+    Map<String, String> checked(List<String> sets) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (String set : sets) {
+            String[] pair = set.split("=", 2);
+            String key = pair[0].strip();
+            if (pair.length < 2) {
+                throw new CliFailure("INVALID_CONFIG", "--set " + set + " is not KEY=VALUE");
+            }
+            if (ownKeys(1).contains(SettingTable.brokerKey(key))) {
+                throw new CliFailure(
+                        "INVALID_CONFIG", "--set cannot change " + key + ", because local start sets it itself");
+            }
+            settings.put(key, pair[1]);
+        }
+        Stream<String> own =
+                config(1, Set.of()).entrySet().stream().map(setting -> setting.getKey() + "=" + setting.getValue());
+        try {
+            ConfigLoader.load(
+                    Optional.empty(),
+                    Map.of(),
+                    Stream.concat(own, sets.stream()).toList());
+        } catch (ConfigException refused) {
+            throw new CliFailure("INVALID_CONFIG", refused.getMessage());
+        }
+        return settings;
     }
 
     /** The keys of {@link #config}, and those that it may have had at an earlier start. */

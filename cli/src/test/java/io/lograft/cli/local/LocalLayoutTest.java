@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.lograft.broker.app.process.ProcessMark;
+import io.lograft.model.SettingsText;
 import java.io.StringReader;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LocalLayoutTest {
     private static final Path DIRECTORY = Path.of("/data/local");
@@ -27,6 +31,30 @@ class LocalLayoutTest {
 
         assertThat(next).isEqualTo(layout(3).configText(2, Set.of(), "") + added);
         assertThat(layout(3).configText(2, Set.of(), next)).isEqualTo(next);
+    }
+
+    @Test
+    void aSettingForAllBrokersReplacesTheFormerValueAndIsKept() {
+        Map<String, String> settings = layout(3).checked(List.of("balance.mode=off", "broker.rack=a\\b"));
+        String former = layout(3).configText(2, Set.of(), "") + "balance.mode = even\n";
+        assertThat(AddedSettings.has(former, settings)).isFalse();
+
+        String next = layout(3).configText(2, Set.of(), AddedSettings.with(former, settings));
+
+        assertThat(AddedSettings.has(next, settings)).isTrue();
+        assertThat(SettingsText.properties(next)).containsAllEntriesOf(settings);
+        assertThat(next).doesNotContain("even");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "balance.mode, is not KEY=VALUE",
+        "log.dirs=/a, sets it itself",
+        "balance.mode=always, advise",
+        "balance.mdoe=off, balance.mdoe"
+    })
+    void aSettingThatNoBrokerWouldStartWithIsRefused(String set, String why) {
+        assertThatThrownBy(() -> layout(3).checked(List.of(set))).hasMessageContaining(why);
     }
 
     @Test
