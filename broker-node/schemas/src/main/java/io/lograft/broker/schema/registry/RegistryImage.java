@@ -8,6 +8,7 @@ import io.lograft.model.SchemaVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -147,6 +148,14 @@ public final class RegistryImage {
 
     public Optional<Schema> schema(SchemaId id) {
         return Optional.ofNullable(schemas.get(id));
+    }
+
+    /** The schema with the next higher id in the same context. */
+    Optional<Schema> schemaAfter(SchemaId id) {
+        return Stream.iterate(schemas.higherKey(id), Objects::nonNull, schemas::higherKey)
+                .filter(next -> next.context().equals(id.context()))
+                .findFirst()
+                .map(schemas::get);
     }
 
     /** Several contexts, or several ids of an imported registry, may have the same GUID. */

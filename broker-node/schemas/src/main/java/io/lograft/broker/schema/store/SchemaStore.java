@@ -1,14 +1,17 @@
 package io.lograft.broker.schema.store;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.schema.registry.LostSchemas;
 import io.lograft.broker.schema.registry.RegistryDecision;
 import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryFault;
 import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryRecord;
 import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
 import io.lograft.proto.v1.SchemaLogPlace;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,9 +31,14 @@ public final class SchemaStore {
     /** Outlasts the election of a leader, and ends before the 30 s that Confluent's clients wait. */
     private static final long PATIENCE_MS = 10_000;
 
-    private record Copy(RegistryImage image, SchemaLogPlace place) {}
+    private record Copy(RegistryImage image, SchemaLogPlace place, LostSchemas lost) {
+        boolean hasLoss() {
+            return lost.areMissingFrom(image);
+        }
+    }
 
-    private static final Copy NOTHING = new Copy(RegistryImage.EMPTY, SchemaLogPlace.getDefaultInstance());
+    private static final Copy NOTHING =
+            new Copy(RegistryImage.EMPTY, SchemaLogPlace.getDefaultInstance(), LostSchemas.NONE);
 
     private final SchemaLog log;
     private final Clock clock;
@@ -71,10 +79,14 @@ public final class SchemaStore {
                 }));
     }
 
-    /** Makes one attempt to read what is new. To be called regularly. */
+    /** Makes one attempt to read what is new, and to put back what the log has lost. To be called regularly. */
     public void follow() {
+        long untilMs = clock.nowMs() + PATIENCE_MS;
         try {
-            var unused = catchUp(clock.nowMs() + PATIENCE_MS);
+            if (catchUp(untilMs).hasLoss()) {
+                var unused = holding(writing, untilMs, () -> beginTurn(untilMs));
+                endTurn();
+            }
         } catch (RegistryException away) {
             // The next request that needs the newest state reports this to its client.
             LOG.debug("cannot read the newest schemas: {}", away.getMessage());
@@ -108,8 +120,7 @@ public final class SchemaStore {
         /** Returns the number of records that it has appended. */
         @SuppressWarnings("ReferenceEquality") // An image without new records is the same object.
         int attempt(long untilMs) {
-            log.awaitTurn();
-            Copy now = catchUp(untilMs);
+            Copy now = beginTurn(untilMs);
             // An append whose answer was lost may have succeeded. Deciding again would refuse a deletion.
             if (wasSent && decision.records().stream().allMatch(now.image()::has)) {
                 return endTurn();
@@ -121,11 +132,8 @@ public final class SchemaStore {
                 return endTurn();
             }
             wasSent = true;
-            AppendSchemaLogRequest.Builder batch =
-                    AppendSchemaLogRequest.newBuilder().setOffset(now.place().getOffset());
-            decision.records().forEach(record -> batch.addEntries(RegistryCodec.encode(record)));
-            log.append(batch.build());
-            return batch.getEntriesCount();
+            append(now, decision.records());
+            return decision.records().size();
         }
 
         private void decideAgain(RegistryImage image) {
@@ -137,15 +145,36 @@ public final class SchemaStore {
                 throw refused;
             }
         }
+    }
 
-        private int endTurn() {
-            try {
-                log.append(AppendSchemaLogRequest.getDefaultInstance());
-            } catch (RegistryException away) {
-                LOG.debug("the turn to write schemas will end by its timeout: {}", away.getMessage());
+    /** Puts lost schemas back first, so that no change gives their ids again. */
+    private Copy beginTurn(long untilMs) {
+        while (true) {
+            log.awaitTurn();
+            Copy now = catchUp(untilMs);
+            if (!now.hasLoss()) {
+                return now;
             }
-            return 0;
+            List<RegistryRecord> batch = now.lost().nextBatch(now.image());
+            append(now, batch);
+            LOG.warn("the schema registry's log had lost records, and this broker has put back {}", batch.size());
         }
+    }
+
+    private void append(Copy after, List<RegistryRecord> records) {
+        AppendSchemaLogRequest.Builder batch =
+                AppendSchemaLogRequest.newBuilder().setOffset(after.place().getOffset());
+        records.forEach(record -> batch.addEntries(RegistryCodec.encode(record)));
+        log.append(batch.build());
+    }
+
+    private int endTurn() {
+        try {
+            log.append(AppendSchemaLogRequest.getDefaultInstance());
+        } catch (RegistryException away) {
+            LOG.debug("the turn to write schemas will end by its timeout: {}", away.getMessage());
+        }
+        return 0;
     }
 
     private Copy catchUp(long untilMs) {
@@ -154,19 +183,22 @@ public final class SchemaStore {
 
     /** Publishes only at the end, because the middle of a compacted log is no state that the registry ever had. */
     private Copy readToEnd(ReadSchemaLogRequest.Builder request) {
-        Copy read = copy;
+        RegistryImage image = copy.image();
+        SchemaLogPlace place = copy.place();
+        LostSchemas lost = copy.lost();
         ReadSchemaLogResponse page;
         do {
-            page = log.read(request.setFrom(read.place()).build());
-            RegistryImage before = page.getIsRestart() ? RegistryImage.EMPTY : read.image();
-            read = new Copy(
-                    before.apply(page.getEntriesList().stream()
-                            .map(RegistryCodec::decode)
-                            .toList()),
-                    page.getNext());
+            page = log.read(request.setFrom(place).build());
+            if (page.getIsRestart()) {
+                lost = copy.hasLoss() ? copy.lost() : new LostSchemas(copy.image());
+                image = RegistryImage.EMPTY;
+            }
+            image = image.apply(
+                    page.getEntriesList().stream().map(RegistryCodec::decode).toList());
+            place = page.getNext();
         } while (!page.getIsLast());
-        copy = read;
-        return read;
+        copy = new Copy(image, place, lost.areMissingFrom(image) ? lost : LostSchemas.NONE);
+        return copy;
     }
 
     private <T> T repeating(long untilMs, Supplier<T> attempt) {

@@ -17,11 +17,23 @@ public class ModelSchemaLog implements SchemaLog, Clock {
 
     private final TreeMap<Long, SchemaLogEntry> entries = new TreeMap<>();
     private long endOffset;
+    private int epoch;
     private long nowMs;
     private boolean hasLeader = true;
 
     public void loseLeader() {
         hasLeader = false;
+    }
+
+    public long endOffset() {
+        return endOffset;
+    }
+
+    /** Elects a leader whose log ends here. Each broker then reads it from its start. */
+    public void electUncleanly(long keptOffset) {
+        entries.tailMap(keptOffset).clear();
+        endOffset = keptOffset;
+        epoch++;
     }
 
     /** Leaves the newest record of each key. */
@@ -34,14 +46,15 @@ public class ModelSchemaLog implements SchemaLog, Clock {
     public ReadSchemaLogResponse read(ReadSchemaLogRequest request) {
         checkLeader();
         ReadSchemaLogResponse.Builder page = ReadSchemaLogResponse.newBuilder();
-        long nextOffset = request.getFrom().getOffset();
+        page.setIsRestart(request.getFrom().getLastEpoch() != epoch);
+        long nextOffset = page.getIsRestart() ? 0 : request.getFrom().getOffset();
         for (Map.Entry<Long, SchemaLogEntry> entry : entries.tailMap(nextOffset).entrySet().stream()
                 .limit(PAGE_ENTRIES)
                 .toList()) {
             page.addEntries(entry.getValue());
             nextOffset = entry.getKey() + 1;
         }
-        page.getNextBuilder().setOffset(nextOffset);
+        page.getNextBuilder().setOffset(nextOffset).setLastEpoch(epoch);
         return page.setIsLast(nextOffset == endOffset).build();
     }
 

@@ -1,0 +1,58 @@
+package io.lograft.broker.schema.registry;
+
+import io.lograft.broker.schema.registry.RegistryRecord.HighestId;
+import io.lograft.broker.schema.registry.RegistryRecord.Schema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds what an unclean election has taken from the log. Records in topics may have the lost ids, so those must keep
+ * their schemas. An id counts as lost if it lies above the highest one that the log has.
+ *
+ * @param remembered what a broker had read before the election
+ */
+public record LostSchemas(RegistryImage remembered) {
+    public static final LostSchemas NONE = new LostSchemas(RegistryImage.EMPTY);
+
+    private static final int BATCH_BYTES = 1 << 20;
+
+    public boolean areMissingFrom(RegistryImage image) {
+        return firstContext(image).isPresent();
+    }
+
+    private Optional<String> firstContext(RegistryImage image) {
+        return remembered.contexts().stream()
+                .filter(context -> remembered.highestId(context) > image.highestId(context))
+                .findFirst();
+    }
+
+    /** One batch of the records that put them back, the lowest ids first. */
+    public List<RegistryRecord> nextBatch(RegistryImage image) {
+        List<RegistryRecord> batch = new ArrayList<>();
+        RegistryImage mended = image;
+        while (areMissingFrom(mended) && mended.sizeBytes() - image.sizeBytes() < BATCH_BYTES) {
+            List<RegistryRecord> next = ofNextId(mended, firstContext(mended).orElseThrow());
+            batch.addAll(next);
+            mended = mended.apply(next);
+        }
+        return batch;
+    }
+
+    private List<RegistryRecord> ofNextId(RegistryImage image, String context) {
+        Optional<Schema> lost = remembered.schemaAfter(new SchemaId(context, image.highestId(context)));
+        if (lost.isEmpty()) {
+            return List.of(new HighestId(new SchemaId(context, remembered.highestId(context))));
+        }
+        Schema schema = lost.get();
+        List<RegistryRecord> records = new ArrayList<>(List.of(new HighestId(schema.id()), schema));
+        Stream<RegistryRecord.Version> referred = RegistryImage.referredBy(schema)
+                .flatMap(name -> remembered.version(name).stream())
+                .filter(version -> image.schema(version.id()).isPresent());
+        Stream.concat(referred, remembered.usesOf(schema.id()).stream())
+                .filter(version -> image.version(version.name()).isEmpty())
+                .forEach(records::add);
+        return records;
+    }
+}

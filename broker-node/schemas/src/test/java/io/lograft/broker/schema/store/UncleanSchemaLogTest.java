@@ -1,0 +1,94 @@
+package io.lograft.broker.schema.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.registry.Registration;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.SchemaDeletion;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaReference;
+import io.lograft.model.SchemaVersion;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** An unclean election takes away records of the registry that a broker has read. */
+class UncleanSchemaLogTest {
+    private static final String MONEY = "{\"type\":\"fixed\",\"name\":\"Money\",\"size\":8}";
+
+    private final ModelSchemaLog log = new ModelSchemaLog();
+    private final SchemaStore witness = new SchemaStore(log, log);
+
+    @Test
+    void aBrokerPutsBackTheSchemasThatItHasReadWithWhatTheyReferTo() {
+        register(witness, "first", MONEY);
+        long keptOffset = log.endOffset();
+        register(witness, "money", MONEY);
+        register(witness, "prices", "[\"null\",\"Money\"]", new SchemaReference("Money", "money", 1));
+        for (int i = 0; i < 3; i++) {
+            register(witness, ":.eu:large-" + i, "{\"type\":\"int\",\"doc\":\"" + "x".repeat(600_000 + i) + "\"}");
+        }
+        RegistryImage before = witness.image();
+
+        log.electUncleanly(keptOffset);
+        witness.follow();
+
+        RegistryImage after = new SchemaStore(log, log).current();
+        assertThat(after.versionCount()).isEqualTo(6);
+        assertThat(before.toRecords()).allMatch(after::has);
+    }
+
+    @Test
+    void aLostIdIsNotGivenAgainEvenIfItsSchemaWasDeleted() {
+        register(witness, "kept", "\"int\"");
+        long keptOffset = log.endOffset();
+        register(witness, "lost", "\"long\"");
+        register(witness, "deleted", "\"float\"");
+        delete(witness, "deleted");
+
+        log.electUncleanly(keptOffset);
+
+        assertThat(register(witness, "new", "\"string\"").id()).isEqualTo(4);
+        assertThat(witness.image().schemaCount()).isEqualTo(3);
+    }
+
+    @Test
+    void whatAnotherBrokerHasDoneSinceTheElectionStays() {
+        register(witness, "lost", "\"int\"");
+        register(witness, "taken", "\"long\"");
+
+        log.electUncleanly(0);
+        SchemaStore restarted = new SchemaStore(log, log);
+        SchemaVersion quick = register(restarted, "taken", "\"string\"");
+        witness.follow();
+
+        RegistryImage after = restarted.current();
+        assertThat(after.allVersions().map(after::describe)).containsExactly(quick);
+        assertThat(after.schemaCount()).as("the id 2 can be read again").isEqualTo(2);
+    }
+
+    @Test
+    void aSchemaThatWasPutBackCanBeDeleted() {
+        register(witness, "lost", "\"int\"");
+        log.electUncleanly(0);
+        witness.follow();
+
+        delete(new SchemaStore(log, log), "lost");
+        witness.follow();
+
+        assertThat(witness.current().schemaCount()).isZero();
+    }
+
+    private static SchemaVersion register(
+            SchemaStore store, String subject, String text, SchemaReference... references) {
+        Registration registration = new Registration(
+                SubjectName.parse(subject), SchemaDefinition.of("AVRO", text).withReferences(List.of(references)));
+        return store.change(image -> registration.decide(image, new ParsedSchemas()));
+    }
+
+    private static void delete(SchemaStore store, String subject) {
+        store.change(new SchemaDeletion(SubjectName.parse(subject), SchemaDeletion.WHOLE_SUBJECT, false)::decide);
+        store.change(new SchemaDeletion(SubjectName.parse(subject), SchemaDeletion.WHOLE_SUBJECT, true)::decide);
+    }
+}
