@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -57,6 +59,7 @@ public final class Rights {
     }
 
     private static final String EVERY_USER = Names.USER + Names.ANY;
+    private static final Pattern TOPIC_SUBJECT = Pattern.compile("(?s)(?<context>:\\.[^:]*:)?(?<topic>.+)-(key|value)");
 
     private final Set<String> superUsers;
     private final Map<Resource, List<AccessRule>> rules = new HashMap<>();
@@ -129,17 +132,25 @@ public final class Rights {
         }
         return new Verdict(
                 Ground.RULES,
-                Stream.concat(rulesAbout(resource), topicOf(resource).stream().flatMap(this::rulesAbout))
+                Stream.concat(rulesAbout(resource), rulesOfTopic(resource, operation))
                         .filter(rule -> isFor(rule, who) && isFrom(rule, who) && covers(rule, operation))
                         .max(Comparator.comparing(AccessRule::isDeny)));
     }
 
-    /** The rules about a topic also count for its subjects, TOPIC-key and TOPIC-value. */
-    private static Optional<Resource> topicOf(Resource resource) {
-        String name = resource.name();
-        return resource.type() == Resource.Type.SUBJECT && (name.endsWith("-key") || name.endsWith("-value"))
-                ? Optional.of(Resource.topic(name.substring(0, name.lastIndexOf('-'))))
-                : Optional.empty();
+    /**
+     * The rules about a topic also count for its subjects, TOPIC-key and TOPIC-value. In another context than the default
+     * one they allow no change, or a producer could escape its subject's compatibility level in a context of its own.
+     */
+    private Stream<AccessRule> rulesOfTopic(Resource resource, Operation operation) {
+        if (resource.type() != Resource.Type.SUBJECT) {
+            return Stream.empty();
+        }
+        Matcher subject = TOPIC_SUBJECT.matcher(resource.name());
+        return subject.matches()
+                ? rulesAbout(Resource.topic(subject.group("topic")))
+                        .filter(rule ->
+                                subject.group("context") == null || rule.isDeny() || operation == Operation.DESCRIBE)
+                : Stream.empty();
     }
 
     Stream<AccessRule> rulesAbout(Resource resource) {

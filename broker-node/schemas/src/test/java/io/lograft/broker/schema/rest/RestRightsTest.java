@@ -76,6 +76,35 @@ class RestRightsTest {
     }
 
     @Test
+    void aContextDoesNotPassByTheDenialOfATopic() {
+        api.register(":.eu:secret-value", "'long'");
+        api.access.put(
+                AccessRule.allow("wide", Operation.ALL, "subject:*"),
+                AccessRule.allow("wide", Operation.ALL, "topic:secret").denying());
+        api.as("wide");
+
+        assertThat(Stream.of(
+                        api.ask("GET /contexts/.eu/subjects/secret-value/versions/1"),
+                        api.ask("GET /schemas/ids/1?subject=:.eu:"),
+                        api.register(":.new:secret-value", "'string'")))
+                .allMatch(reply -> reply.status() == 403);
+    }
+
+    /** Validation takes a topic's subject from any context, and a new context has none of its levels and modes. */
+    @Test
+    void aTopicsRightsReadItsSubjectsInAllContextsButChangeOnlyThoseOfTheDefaultOne() {
+        api.register(":.eu:orders-value", "'long'");
+        api.access.put(AccessRule.allow("producer", Operation.WRITE, "topic:*"));
+
+        assertThat(api.as("reader")
+                        .ask("GET /schemas/ids/1/schema?subject=orders-value")
+                        .quoted())
+                .isEqualTo("'long'");
+        assertThat(api.as("producer").register(":.new:orders-value", "'string'").status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void aStrangerGetsOnlyTheAnswerThatSerializersNeed() {
         api.as("");
 
