@@ -58,7 +58,10 @@ public final class ForeignRegistry {
 
     /** All subjects in all contexts, with the softly deleted ones. Throws with a message for users. */
     public List<String> subjects() throws IOException {
-        return texts("/subjects?deleted=true");
+        String path = "/subjects?deleted=true";
+        // A registry answers 404 below a wrong path, and an empty one has an empty list.
+        return texts(
+                path, find(path).orElseThrow(() -> notARegistry(new IllegalStateException(path + " is not found"))));
     }
 
     /** Call {@link #stored} once the result is imported. Throws with a message for users. */
@@ -200,8 +203,12 @@ public final class ForeignRegistry {
     }
 
     private List<String> texts(String path) throws IOException {
+        return texts(path, array(path));
+    }
+
+    private static List<String> texts(String path, JsonElement answer) throws IOException {
         List<String> texts = new ArrayList<>();
-        for (JsonElement element : array(path)) {
+        for (JsonElement element : array(path, answer)) {
             if (!element.isJsonPrimitive()) {
                 throw notARegistry(new IllegalStateException(path + " is no list of names"));
             }
@@ -211,7 +218,11 @@ public final class ForeignRegistry {
     }
 
     private JsonArray array(String path) throws IOException {
-        if (find(path).orElseGet(JsonArray::new) instanceof JsonArray array) {
+        return array(path, find(path).orElseGet(JsonArray::new));
+    }
+
+    private static JsonArray array(String path, JsonElement answer) throws IOException {
+        if (answer instanceof JsonArray array) {
             return array;
         }
         throw notARegistry(new IllegalStateException(path + " is no list"));

@@ -121,6 +121,15 @@ class RegistryCopyTest {
         assertThat(target.ask("GET /schemas/ids/2/schema").body()).isEqualTo("\"string\"");
     }
 
+    @Test
+    void aUrlWithAWrongPathIsNotTakenForAnEmptyRegistry() {
+        source.register("orders-value", "'int'");
+
+        assertThatThrownBy(() -> new ForeignRegistry(path -> fetch("/api" + path)).read())
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("check its URL");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"<html>secret</html>", "{\"secret\":1}", "[{\"secret\":1}]", "[\"secret\"]"})
     void anotherKindOfServerIsNotQuoted(String body) {
