@@ -112,9 +112,9 @@ class LauncherTest {
     @Test
     void theImagesDefaultsGiveWayToTheVariablesOfAComposeFile() throws Exception {
         assertThat(listenersAfter("KAFKA_LISTENERS=PLAINTEXT://:29092", ""))
-                .isEqualTo("| PLAINTEXT://:29092,grpc://:7400,http://:7402");
+                .isEqualTo("| PLAINTEXT://:29092,grpc://:7400,http://:7402,registry://:8081");
         assertThat(listenersAfter("KAFKA_ADVERTISED_LISTENERS=INSIDE://kafka:29092,HOST://localhost:9092", ""))
-                .isEqualTo("| INSIDE://:29092,HOST://:9092,grpc://:7400,http://:7402");
+                .isEqualTo("| INSIDE://:29092,HOST://:9092,grpc://:7400,http://:7402,registry://:8081");
     }
 
     @Test

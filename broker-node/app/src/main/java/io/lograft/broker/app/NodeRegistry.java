@@ -95,7 +95,7 @@ final class NodeRegistry implements AutoCloseable {
         return ledLog;
     }
 
-    /** Opens the port; fails with a {@link PortTakenException} for one that the configuration names. */
+    /** Opens the port; fails with a {@link PortTakenException} for one that the configuration requires. */
     void start(EventLoop timers, BrokerMetrics metrics) throws PortTakenException {
         metrics.register(Metric.SCHEMAS, () -> store.image().schemaCount());
         metrics.register(Metric.SCHEMA_VERSIONS, () -> store.image().versionCount());

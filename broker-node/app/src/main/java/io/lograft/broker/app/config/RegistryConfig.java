@@ -7,17 +7,22 @@ import java.util.Optional;
  * The built-in schema registry.
  *
  * @param listener of its REST API
- * @param isAsked false for the default listener, which is given up if its port is taken
+ * @param isRequired false for the usual port, which is given up if it is taken. The image lists that port, and may share
+ *     its network with another registry
  * @param replicationFactor of {@code __schemas}
  */
-public record RegistryConfig(Optional<HostPort> listener, boolean isAsked, int replicationFactor) {
+public record RegistryConfig(Optional<HostPort> listener, boolean isRequired, int replicationFactor) {
+    private static final int USUAL_PORT = 8081;
+
     /** A broker that names another registry leaves the default port to it, as that one may start later. */
     static RegistryConfig of(ConfigValues values) throws ConfigException {
         boolean isAsked = values.isChosen(ConfigKeys.LISTENERS);
         boolean hasOther = values.optional(ConfigKeys.SCHEMA_REGISTRY_URL).isPresent();
+        Optional<HostPort> listener =
+                values.value(ConfigKeys.LISTENERS).registry().filter(listed -> isAsked || !hasOther);
         return new RegistryConfig(
-                values.value(ConfigKeys.LISTENERS).registry().filter(listener -> isAsked || !hasOther),
-                isAsked,
+                listener,
+                listener.filter(listed -> listed.port() != USUAL_PORT).isPresent(),
                 values.value(OperationsSettingTable.SCHEMAS_REPLICATION));
     }
 }

@@ -28,7 +28,7 @@ public final class RegistryEndpoint implements AutoCloseable {
         this.threads = new ThreadPerTask("registry", fatal);
     }
 
-    /** Fails only for a port that the configuration names. */
+    /** Fails only for a port that the configuration requires. */
     public void open(RestFront front) throws PortTakenException {
         if (config.listener().isEmpty()) {
             return;
@@ -39,10 +39,10 @@ public final class RegistryEndpoint implements AutoCloseable {
             port = new HttpPort(security.transport(), security.tls(), Endpoints.address(listener), routes, threads);
             LOG.info("the schema registry listens at {}", new HostPort(listener.host(), port.number()));
         } catch (IOException taken) {
-            if (config.isAsked()) {
+            if (config.isRequired()) {
                 throw new PortTakenException("registry", listener, taken);
             }
-            LOG.info(
+            LOG.warn(
                     "the schema registry has no REST API here, because another program uses port {}; choose another"
                             + " port in listeners",
                     listener.port());

@@ -31,7 +31,6 @@ class ConfigLoaderTest {
     @TempDir
     Path directory;
 
-    /** What others are told, and what the quorum is formed of, is read again by brokers and people. */
     @Test
     void theRegistryTakesItsDefaultPortOnlyIfNoOtherIsNamed() throws Exception {
         String ports = "listeners=grpc://:7500,raft://:7501,http://:7502";
@@ -45,6 +44,15 @@ class ConfigLoaderTest {
                 .isEqualTo(new RegistryConfig(Optional.of(new HostPort("", 7504)), true, 3));
     }
 
+    /** The image lists this port, and may share its network with another registry. */
+    @Test
+    void theRegistrysUsualPortIsGivenUpEvenIfItIsListed() throws Exception {
+        assertThat(load("listeners=grpc://:7400,raft://:7401,http://:7402,registry://:8081")
+                        .registry())
+                .isEqualTo(new RegistryConfig(Optional.of(new HostPort("", 8081)), false, 3));
+    }
+
+    /** What others are told, and what the quorum is formed of, is read again by brokers and people. */
     @Test
     void aValueThatDoesNotHoldGetsANote() throws Exception {
         ConfigReading reading = read(file("""
