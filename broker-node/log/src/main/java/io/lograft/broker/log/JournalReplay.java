@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.journal.DirectoryJournals;
@@ -58,7 +59,6 @@ final class JournalReplay {
         }
     }
 
-    /** Writes only what differs: after a killed process that is nothing, and needs no room on a full disk. */
     private void restore(LogFile segment, JournalMark mark, List<JournalContents.Stored> entries) throws IOException {
         if (entries.isEmpty()) {
             return;
@@ -67,9 +67,21 @@ final class JournalReplay {
             for (JournalContents.Stored stored : entries) {
                 JournalEntry entry = stored.entry();
                 ByteBuffer batches = read(journal, stored.batchesPosition(), entry.sizeBytes());
-                if (!batches.equals(read(segment, entry.position(), entry.sizeBytes()))) {
-                    segment.write(entry.position(), batches);
-                }
+                rewrite(segment, entry.position(), batches);
+            }
+        }
+    }
+
+    /**
+     * Writes batches also if the segment seems to have them. After a failed write-back the page cache keeps bytes that no
+     * fsync will write. Only a full disk makes do with those, so that a killed broker can start on it.
+     */
+    private static void rewrite(LogFile segment, int position, ByteBuffer batches) throws IOException {
+        try {
+            segment.write(position, batches.duplicate());
+        } catch (DiskFullException full) {
+            if (!batches.equals(read(segment, position, batches.remaining()))) {
+                throw full;
             }
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
@@ -80,6 +81,28 @@ final class LogJournalTest {
         assertThatThrownBy(() -> JournalFlushes.flush(Optional.of(journal), logs.subList(1, 2)))
                 .hasMessageContaining("the journal has failed");
         assertThat(logs).allMatch(log -> log.flushedOffset() == 1);
+    }
+
+    @Test
+    void aReplayDoesNotTrustThePageCache() throws IOException {
+        write(logs, "second");
+        store.failWriteBack("orders-0/00000000000000000000.log");
+
+        assertThat(recover(0, Loss.NONE).logEndOffset()).isEqualTo(2);
+        assertThat(recover(0).logEndOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aReplayNeedsRoomOnlyForWhatASegmentLacks() throws IOException {
+        write(logs, "second");
+        store.capacityBytes(store.totalBytes() - store.usableBytes() + 50);
+
+        assertThat(recover(0, Loss.NONE).logEndOffset()).isEqualTo(2);
+
+        store.crash(Loss.ALL, 0);
+        store.capacityBytes(0);
+        assertThatThrownBy(() -> directory.openPartition(name(1), LogConfig.DEFAULTS, 2_000))
+                .isInstanceOf(DiskFullException.class);
     }
 
     @Test
@@ -197,7 +220,11 @@ final class LogJournalTest {
     }
 
     private PartitionLog recover(int partition) throws IOException {
-        store.crash(Loss.ALL, 0);
+        return recover(partition, Loss.ALL);
+    }
+
+    private PartitionLog recover(int partition, Loss loss) throws IOException {
+        store.crash(loss, 0);
         directory = LogDirectory.open(store, "boot-2");
         directory.beginWriting();
         return directory.openPartition(name(partition), LogConfig.DEFAULTS, 2_000);

@@ -8,6 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,8 @@ public final class FaultyFileStore implements FileStore {
         private int size;
         private long modifiedMs;
         private final List<Change> unforced = new ArrayList<>();
+        /** The positions of bytes that the page cache has, and that no fsync writes any more. */
+        private final BitSet stranded = new BitSet();
 
         void write(long position, ByteBuffer source) {
             int at = Math.toIntExact(position);
@@ -144,6 +147,8 @@ public final class FaultyFileStore implements FileStore {
         }
 
         void forced() {
+            unforced.forEach(
+                    change -> stranded.clear((int) change.position(), (int) change.position() + change.written()));
             unforced.clear();
         }
     }
@@ -220,6 +225,8 @@ public final class FaultyFileStore implements FileStore {
                     continue;
                 }
                 contents.undoTo(isPartial ? random.nextInt(contents.unforced.size() + 1) : 0);
+                contents.stranded.stream().forEach(position -> contents.bytes[position] = 0);
+                contents.stranded.clear();
                 if (isPartial) {
                     contents.tearLast(random);
                 }
@@ -255,6 +262,15 @@ public final class FaultyFileStore implements FileStore {
     public synchronized void flipBit(String path, int position, int bit) throws IOException {
         Contents contents = file(path);
         contents.bytes[position] ^= (byte) (1 << bit);
+    }
+
+    /** As on Linux, the file's unforced bytes stay readable, but reach the disk only if they are written again. */
+    public synchronized void failWriteBack(String path) throws IOException {
+        Contents contents = file(path);
+        for (Change change : contents.unforced) {
+            contents.stranded.set((int) change.position(), (int) change.position() + change.written());
+        }
+        contents.unforced.clear();
     }
 
     /** Cuts a file, durably. */
