@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.host.life.ReplicaLife;
 import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionConfiguration;
@@ -29,11 +30,14 @@ import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader on a disk that fills up or fails. */
 final class DiskTroubleTest {
@@ -71,6 +75,42 @@ final class DiskTroubleTest {
         assertThat(broker.checkpoint()).isCompleted();
         broker.stop();
         assertThat(broker.first.isMarkedClean()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void aSegmentCanBeDeletedIfTheWriteThatClosedItFoundNoRoom(int failingOperation) throws IOException {
+        // Only a larger disk gets a journal.
+        disk.capacityBytes(100 * EMPTY_DISK_BYTES);
+        broker.start();
+        broker.configure(withLog(spec(1, FlushMode.COMMIT), LogConfig.DEFAULTS.withSegmentBytes(2_000)));
+        produce(1);
+        disk.failAt(failingOperation, FaultyFileStore.Fault.DISK_FULL);
+        produce(1);
+        disk.clearFault();
+
+        PartitionLog log = runtime(1).log();
+        log.advanceLogStart(log.logEndOffset());
+        broker.pass(3_000);
+
+        assertThat(log.sizeBytes()).isZero();
+    }
+
+    @Test
+    void withFlushModeOsALogIsFlushedWhileItsNextSegmentFindsNoRoom() {
+        broker.configure(withLog(spec(1, FlushMode.OS), LogConfig.DEFAULTS.withSegmentAge(Duration.ofSeconds(12))));
+        produce(1);
+        broker.pass(11_000);
+        produce(1);
+
+        leaveRoom(0);
+        broker.pass(11_000);
+
+        assertThat(runtime(1).log().flushedOffset()).isEqualTo(2);
+    }
+
+    private static ReplicaSpec withLog(ReplicaSpec spec, LogConfig log) {
+        return new ReplicaSpec(spec.id(), spec.name(), log, spec.produce(), spec.configuration());
     }
 
     @Test

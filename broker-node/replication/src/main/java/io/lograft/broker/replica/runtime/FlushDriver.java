@@ -54,6 +54,8 @@ final class FlushDriver {
 
     /** To be called about once a second. */
     void tick() {
+        // A write that found no room may have closed a segment, which cannot be deleted before its round.
+        isWanted |= log.hasMuchToFlush();
         ticks = (ticks + 1) % LAZY_TICKS;
         isLazyRoundDue |= ticks == 0 && isWanted;
         startIfNeeded();

@@ -57,6 +57,7 @@ public final class ReplicaStorage {
         } catch (DiskFullException full) {
             // The segment stays as it is, however old, until the next tick finds room for another.
             LOG.debug("{}: no room for a new segment: {}", context.name(), full.getMessage());
+            flushes.tick();
         } catch (IOException failed) {
             context.storageFailed(failed);
         }
