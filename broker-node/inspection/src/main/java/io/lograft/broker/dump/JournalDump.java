@@ -30,9 +30,16 @@ final class JournalDump {
             int segmentPosition,
             int sizeBytes) {}
 
+    /**
+     * What a journal means for the partitions that rely on it.
+     *
+     * @param firstOffsets the offset at which the entries of each mark begin
+     */
+    private record Summary(Map<Long, Long> firstOffsets, Optional<String> damage) {}
+
     private final DumpOutput out;
-    /** For each journal's path, the offset at which the entries of each mark begin. */
-    private final Map<String, Map<Long, Long>> firstOffsets = new HashMap<>();
+    /** By the journal's path. */
+    private final Map<String, Summary> summaries = new HashMap<>();
 
     JournalDump(DumpOutput out) {
         this.out = out;
@@ -45,20 +52,24 @@ final class JournalDump {
         if (journal.isPresent()) {
             journal(path, journal.get());
         }
-        mark.ifPresent(found -> mark(path, found));
+        if (mark.isPresent()) {
+            mark(path, mark.get());
+        }
         return journal.isPresent() || mark.isPresent();
     }
 
-    private void mark(String path, JournalMark mark) {
+    private void mark(String path, JournalMark mark) throws IOException {
         out.file(path, "journal-mark", 0);
         out.content(new Document(
                 "journal-mark", new MarkFields(mark.journal().toString(), mark.number(), mark.segmentBase())));
-        if (!ReadOnlyFiles.exists(journalOf(FileNames.parent(path), mark))) {
-            out.problem(
-                    path,
-                    -1,
-                    -1,
-                    "the partition relies on " + mark.journal().fileName() + ", which is not in its log directory");
+        String partition = FileNames.parent(path);
+        String reliance = "the partition relies on " + mark.journal().fileName();
+        if (ReadOnlyFiles.exists(journalOf(partition, mark))) {
+            summaryOf(partition, mark)
+                    .damage()
+                    .ifPresent(damage -> out.problem(path, -1, -1, reliance + ", which is damaged: " + damage));
+        } else {
+            out.problem(path, -1, -1, reliance + ", which is not in its log directory");
         }
     }
 
@@ -127,26 +138,32 @@ final class JournalDump {
     long journaledFrom(String partition) throws IOException {
         long from = Long.MAX_VALUE;
         for (JournalMark mark : JournalMark.among(ReadOnlyFiles.list(partition).orElse(List.of()))) {
-            String path = journalOf(partition, mark);
-            if (!firstOffsets.containsKey(path)) {
-                firstOffsets.put(path, firstOffsets(path, mark.journal()));
-            }
-            from = Math.min(from, firstOffsets.get(path).getOrDefault(mark.number(), Long.MAX_VALUE));
+            Map<Long, Long> firstOffsets = summaryOf(partition, mark).firstOffsets();
+            from = Math.min(from, firstOffsets.getOrDefault(mark.number(), Long.MAX_VALUE));
         }
         return from;
     }
 
-    private static Map<Long, Long> firstOffsets(String path, JournalId id) throws IOException {
-        Map<Long, Long> offsets = new HashMap<>();
-        Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
-        if (opened.isPresent()) {
-            try (ReadOnlyFile file = opened.get()) {
-                settled(id, file)
-                        .entriesByMark()
-                        .forEach((mark, stored) ->
-                                offsets.put(mark, stored.getFirst().baseOffset()));
-            }
+    private Summary summaryOf(String partition, JournalMark mark) throws IOException {
+        String path = journalOf(partition, mark);
+        if (!summaries.containsKey(path)) {
+            summaries.put(path, summarize(path, mark.journal()));
         }
-        return offsets;
+        return summaries.get(path);
+    }
+
+    private static Summary summarize(String path, JournalId id) throws IOException {
+        Optional<ReadOnlyFile> opened = ReadOnlyFiles.open(path);
+        if (opened.isEmpty()) {
+            return new Summary(Map.of(), Optional.empty());
+        }
+        try (ReadOnlyFile file = opened.get()) {
+            JournalContents contents = settled(id, file);
+            Map<Long, Long> offsets = new HashMap<>();
+            contents.entriesByMark()
+                    .forEach((mark, stored) ->
+                            offsets.put(mark, stored.getFirst().baseOffset()));
+            return new Summary(offsets, contents.damage());
+        }
     }
 }

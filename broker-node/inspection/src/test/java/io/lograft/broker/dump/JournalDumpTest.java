@@ -85,10 +85,15 @@ final class JournalDumpTest {
         bytes[2 * PAGE_BYTES + 100] ^= 1;
         Files.write(journalFile, bytes);
 
-        assertThat(Dumps.verify(root).kind("problem"))
+        assertThat(Dumps.verify(journalFile.toFile()).kind("problem"))
                 .singleElement()
                 .asString()
                 .contains("block 2 is missing");
+        assertThat(Dumps.verify(segment.getParent().toFile()).kind("problem"))
+                .singleElement()
+                .asString()
+                .contains("relies on " + journalFile.getFileName(), "block 2 is missing");
+        assertThat(Dumps.verify(root).kind("problem")).hasSize(2);
     }
 
     @Test
