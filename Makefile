@@ -31,6 +31,7 @@
 #   make bench-transactions  whole transactions back to back, beside Kafka (bench/transactions.sh)
 #   make bench-mirror     how fast a mirror catches up with a Kafka, beside MirrorMaker 2 (bench/mirror.sh)
 #   make bench-queues     how fast workers empty a queue, beside Kafka (bench/queues.sh)
+#   make bench-validation  the CPU time that schema validation costs (bench/validation.sh)
 #   make bench-clients    the CPU time of the Python and Node.js packages, beside confluent-kafka and KafkaJS (bench/clients.sh)
 #   make bench-tiering    what tiered storage costs writers and readers, and saves moves (bench/tiering.sh)
 #   make bench-console    how soon the console answers with 10,000 topics and groups (bench/console.sh)
@@ -99,7 +100,7 @@ model:
 it:
 	$(MVN) -DskipTests package -pl cli,client/shaded -am
 	$(MVN) package -pl it-tests -am -Dtest='io.lograft.it.**' $(QUIET_IF_NONE) -Dit.rounds=10 -Dgroup.rounds=10 -Dit.seed=$(SEED_OR_FRESH) \
-		-Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
+		-Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
 	$(MVN) package -pl it-tests/kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
@@ -174,6 +175,10 @@ bench-mirror:
 .PHONY: bench-queues
 bench-queues:
 	bench/queues.sh
+
+.PHONY: bench-validation
+bench-validation:
+	bench/validation.sh
 
 .PHONY: bench-clients
 bench-clients:

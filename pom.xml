@@ -88,7 +88,7 @@
     <application.micrometer.version>1.14.4</application.micrometer.version>
     <application.protobuf.version>3.25.5</application.protobuf.version>
     <!-- JUnit tags that a plain build leaves out, as they need more than a JDK. bin/test runs what it can in its long run. -->
-    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs</tests.excluded>
+    <tests.excluded>docker,soak,root,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers</tests.excluded>
     <!-- Which unit tests and which tests with real processes run, as expressions of JUnit tags. bin/test sets them. -->
     <unit.tags>any()|none()</unit.tags>
     <process.tags>any()|none()</process.tags>

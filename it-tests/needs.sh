@@ -87,6 +87,17 @@ install_seaweedfs() {
   fi
 }
 
+# Confluent's serializers for Python, and protoc, for the tests of the schema registry. Debian's are too old.
+install_serializers() {
+  if ! has_serializers && type -P micromamba > /dev/null; then
+    echo "Installing Confluent's serializers for Python …"
+    micromamba create -y -q -p "$PWD/target/serializers" -c conda-forge python=3.12 python-confluent-kafka=2.14 attrs authlib \
+      cachetools certifi fastavro googleapis-common-protos httpx jsonschema libprotobuf orjson protobuf > /dev/null
+  fi
+}
+
+has_serializers() { [[ -x target/serializers/bin/python && -x target/serializers/bin/protoc ]]; }
+
 # Node runs the clients in another language, and its npm brings the linters of the .proto files and of the console.
 need_node() {
   if ! type -P npm > /dev/null || ! type -P node > /dev/null; then
@@ -133,6 +144,10 @@ tags_to_leave_out() {
   if wants storage && ! type -P weed > /dev/null; then
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
     tags+=,seaweedfs
+  fi
+  if ! has_serializers; then
+    echo "Left out: the tests of the schema registry with unchanged serializers. They need micromamba." >&2
+    tags+=,serializers
   fi
   echo "$tags"
 }

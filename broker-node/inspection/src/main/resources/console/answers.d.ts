@@ -68,6 +68,8 @@ interface Answers {
   "sign-in": Done;
   "sign-out": Done;
   "storage": StoragePage;
+  "subject": SubjectPage;
+  "subjects": SubjectList;
   "topic": TopicPage;
   "topic-queues": QueuesOfTopic;
   "topics": TopicList;
@@ -556,6 +558,24 @@ type Schema = Partial<DecodedText> & {
   id: string;
   problem?: string;
 };
+type SchemaLink = {
+  name: string;
+  subject: string;
+  version: number;
+};
+type SchemaRow = {
+  subject: string;
+  version: number;
+  id: number;
+  type: string;
+  isDeleted: boolean;
+  references: SchemaLink[];
+};
+type SchemaText = {
+  version: number;
+  type: string;
+  text: string;
+};
 type Series = {
   measure: string;
   brokerId: number;
@@ -632,6 +652,13 @@ type Stores = {
   brokers: BrokerStore[];
   silentBrokers: number[];
   backups: Backups;
+};
+type SubjectList = Paged<SchemaRow>;
+type SubjectPage = Paged<SchemaRow> & {
+  compatibility: string;
+  mode: string;
+  shown: SchemaText;
+  against: SchemaText;
 };
 type TopicDenials = {
   produce: string | null;

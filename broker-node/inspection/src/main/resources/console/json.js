@@ -1,4 +1,4 @@
-// JSON as a coloured line and as a tree. Numbers stay as they were written: JSON.parse would round those above 2^53.
+// JSON as a coloured line, as lines and as a tree. Numbers stay as they were written: JSON.parse would round those above 2^53.
 import { el } from "./elements.js";
 import { amount } from "./format.js";
 
@@ -6,6 +6,7 @@ import { amount } from "./format.js";
 /** @typedef {{ text: string, root: Value }} Json */
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]:,]|[^\s{}[\]:,"]+/g;
+const INDENT_MAX = 40;
 const OPEN_DEPTH_MAX = 4;
 const OPEN_CHILDREN_MAX = 40;
 const CHILDREN_AT_A_TIME = 200;
@@ -66,6 +67,24 @@ export function line({ text, root }, charsMax) {
     if (left <= 0) break;
   }
   return shown;
+}
+
+/** With each value on a line of its own. @param {string} text */
+export function indented(text) {
+  if (!isJson(text)) return text;
+  let depth = 0;
+  const newLine = () => `\n${"  ".repeat(Math.min(depth, INDENT_MAX))}`;
+  const tokens = text.match(TOKEN) ?? [];
+  const parts = tokens.map((token, index) => {
+    if (token === "{" || token === "[") depth++;
+    if (token === "}" || token === "]") depth--;
+    const opens = /^[{[]$/.test(token);
+    const nextCloses = /^[}\]]$/.test(tokens[index + 1]);
+    if (token === ":") return ": ";
+    if (token === "," || (opens && !nextCloses)) return token + newLine();
+    return /^[}\]]$/.test(token) && !/^[{[]$/.test(tokens[index - 1]) ? newLine() + token : token;
+  });
+  return parts.join("");
 }
 
 /** @param {string} token */

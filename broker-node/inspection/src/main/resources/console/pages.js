@@ -7,6 +7,7 @@ import { group, groups } from "./groups.js";
 import { mirror, mirrors } from "./mirrors.js";
 import { queue, queues } from "./queues.js";
 import { records } from "./records.js";
+import { subject, subjects } from "./schemas.js";
 import { storage } from "./storage.js";
 import { topic, topicSettings } from "./topic.js";
 import { moves, topics } from "./topics.js";
@@ -27,6 +28,7 @@ export const MENU = {
   Transactions: { transactions },
   Clients: { clients },
   Queues: { queues, queue },
+  Schemas: { subjects, subject },
   Access: { users, acls, quotas },
   Mirrors: { mirrors, mirror },
   Storage: { storage },

@@ -2,6 +2,7 @@ package io.lograft.cli;
 
 import io.lograft.broker.app.schema.HttpRegistry;
 import io.lograft.broker.app.schema.RegistryAddress;
+import io.lograft.broker.schema.RecordDecoder;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.Operations;
@@ -24,7 +25,7 @@ final class DecodeOptions {
             names = "--schema-registry",
             paramLabel = "URL",
             description = "The registry for --decode. Default: LOGRAFT_SCHEMA_REGISTRY_URL, or else the broker's"
-                    + " schema.registry.url.")
+                    + " schema.registry.url, or else the cluster's own registry.")
     private String urls;
 
     @Option(
@@ -41,12 +42,18 @@ final class DecodeOptions {
             }
             return RecordDecoding.none();
         }
-        String chosen = Optional.ofNullable(urls)
+        Optional<String> chosen = Optional.ofNullable(urls)
                 .or(() -> Optional.ofNullable(context.environment().get("LOGRAFT_SCHEMA_REGISTRY_URL"))
                         .filter(variable -> !variable.isBlank()))
-                .orElseGet(() -> brokersUrls(cluster));
-        HttpRegistry registry = new HttpRegistry(addresses(chosen), Optional.ofNullable(securityDirectory));
-        return RecordDecoding.by(registry.decoder(PAYLOAD_BYTES_MAX), context.err());
+                .or(() -> brokersUrls(cluster));
+        if (chosen.isEmpty() && securityDirectory != null) {
+            throw new CliFailure(CliFailure.USAGE, "--schema-registry-security needs --schema-registry URL");
+        }
+        RecordDecoder decoder = chosen.map(
+                        other -> new HttpRegistry(addresses(other), Optional.ofNullable(securityDirectory))
+                                .decoder(PAYLOAD_BYTES_MAX))
+                .orElseGet(() -> RecordDecoder.builtIn(cluster.admin().schemas(), PAYLOAD_BYTES_MAX));
+        return RecordDecoding.by(decoder, context.err());
     }
 
     private static List<RegistryAddress> addresses(String urls) {
@@ -57,7 +64,8 @@ final class DecodeOptions {
         }
     }
 
-    private static String brokersUrls(Lograft cluster) {
+    /** Empty also for a user who may not read the settings of brokers, as most consumers may not. */
+    private static Optional<String> brokersUrls(Lograft cluster) {
         List<Operations.Setting> settings;
         try {
             int broker = cluster.admin().describeCluster().answeredBy();
@@ -66,17 +74,12 @@ final class DecodeOptions {
             if (!e.code().isDenial()) {
                 throw e;
             }
-            throw new CliFailure(
-                    CliFailure.USAGE,
-                    "--decode needs --schema-registry URL, because you may not read the broker's " + SETTING);
+            return Optional.empty();
         }
         return settings.stream()
                 .filter(setting -> setting.name().equals(SETTING))
                 .map(Operations.Setting::value)
                 .filter(value -> !value.isEmpty())
-                .findFirst()
-                .orElseThrow(() -> new CliFailure(
-                        CliFailure.USAGE,
-                        "--decode needs --schema-registry URL, because the broker has no " + SETTING));
+                .findFirst();
     }
 }

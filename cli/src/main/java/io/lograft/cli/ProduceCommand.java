@@ -15,8 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -35,6 +38,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  lograft produce orders < orders.txt",
             "  lograft produce orders --key-separator '\\t' --compression zstd < keys-and-values.tsv",
+            "  lograft produce orders --schema orders-value < orders.jsonl",
             "  echo 'order-7:NULL' | lograft produce state --key-separator : --null-marker NULL",
             "  lograft consume orders --from-beginning --until-end -o json | lograft produce copy --input json"
         })
@@ -102,6 +106,9 @@ final class ProduceCommand extends ClusterVerb {
             description = "Fail a record if it is not acknowledged within this time. Default: 120.")
     private int deliveryTimeoutSeconds;
 
+    @Mixin
+    private EncodeOptions encode;
+
     @Spec
     private CommandSpec spec;
 
@@ -127,6 +134,7 @@ final class ProduceCommand extends ClusterVerb {
         if (delay != null) {
             DelayCheck.check(cluster.admin(), topic, delay, context.err());
         }
+        UnaryOperator<ProducerRecord> encoding = encode.encoding(cluster);
         StoppableInput stdin = new StoppableInput(System.in);
         LineReader lines = new LineReader(new SavedText(stdin), stdin::isStopped);
         CliFailure unreadable = null;
@@ -138,7 +146,7 @@ final class ProduceCommand extends ClusterVerb {
             waiting.checkEvery(StallNotices.QUIET);
             context.end().onSignal(stdin::stop, PATIENCE, () -> producer.close(Duration.ZERO));
             do {
-                sendLines(producer, lines, records);
+                sendLines(producer, lines, line -> records.record(line).map(encoding));
                 producer.flush();
             } while (stdin.hasMore() && firstRefusal.get() == null);
         } catch (IOException e) {
@@ -195,14 +203,15 @@ final class ProduceCommand extends ClusterVerb {
                 .build();
     }
 
-    private void sendLines(Producer producer, LineReader lines, RecordLines records) throws IOException {
+    private void sendLines(Producer producer, LineReader lines, Function<byte[], Optional<ProducerRecord>> records)
+            throws IOException {
         while (firstRefusal.get() == null) {
             byte[] line = lines.next();
             if (line == null) {
                 return;
             }
             long number = lines.count();
-            records.record(line).ifPresent(record -> send(producer, record, number));
+            records.apply(line).ifPresent(record -> send(producer, record, number));
         }
     }
 

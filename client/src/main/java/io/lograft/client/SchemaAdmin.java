@@ -68,7 +68,10 @@ public final class SchemaAdmin {
     /** A version is deleted softly first. It is then still served by its id, until it is deleted permanently. */
     public enum Deletion {
         SOFT,
-        PERMANENT
+        /** Refused with UNSAFE_CHANGE while retained records may use the schema. */
+        PERMANENT,
+        /** Permanent, even if records can then no longer be decoded. */
+        FORCED
     }
 
     SchemaAdmin(AdminCalls calls) {
@@ -144,12 +147,25 @@ public final class SchemaAdmin {
 
     /** Compares the schema with one version, in the direction of the subject's compatibility level. */
     public Compatibility check(String subject, SchemaDefinition schema, int version) {
+        return check(CheckSchemaRequest.newBuilder().setVersion(version), subject, schema);
+    }
+
+    /**
+     * Tells whether the schema reads every record that a topic still has. The broker reads the topic for up to 10 s.
+     * If that is not enough, a reason says so, and the next call continues.
+     */
+    public Compatibility checkAgainstTopic(String subject, SchemaDefinition schema, String topic) {
+        if (topic.isEmpty()) {
+            throw new LograftException(ErrorCode.INVALID_REQUEST, "no topic has an empty name");
+        }
+        return check(CheckSchemaRequest.newBuilder().setTopic(topic), subject, schema);
+    }
+
+    private Compatibility check(CheckSchemaRequest.Builder request, String subject, SchemaDefinition schema) {
         CheckSchemaResponse answer = ask(
                 SchemaServiceGrpc.getCheckSchemaMethod(),
-                CheckSchemaRequest.newBuilder()
-                        .setSubject(subject)
+                request.setSubject(subject)
                         .setContent(WireSchemas.message(schema))
-                        .setVersion(version)
                         .build());
         return new Compatibility(answer.getReasonsList(), answer.getWarningsList());
     }
@@ -202,6 +218,7 @@ public final class SchemaAdmin {
                 .setSubject(subject)
                 .setVersion(version)
                 .setPermanent(deletion != Deletion.SOFT)
+                .setForce(deletion == Deletion.FORCED)
                 .build();
         return ask(SchemaServiceGrpc.getDeleteSchemaMethod(), request).getVersionsList();
     }

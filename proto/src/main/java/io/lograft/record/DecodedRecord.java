@@ -113,6 +113,11 @@ public final class DecodedRecord {
         return keyPosition;
     }
 
+    /** Where the value begins in {@link #array}. */
+    public int valuePosition() {
+        return valuePosition;
+    }
+
     /** Where the part begins that does not depend on the record's place in its batch: key, value and headers. */
     int contentPosition() {
         return contentPosition;

@@ -82,6 +82,16 @@ final class BrokerArchitectureTest {
                     "com.google.gson",
                     "java.security")));
 
+    /** So no schema can make a broker fetch a URL. The validator's own loader is closed in JsonValidator. */
+    @ArchTest
+    static final ArchRule THE_FORMATS_OPEN_NOTHING = noClasses()
+            .that()
+            .resideInAPackage(ROOT + "schema.format")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "java\\.(net\\.(URL|.*Socket|.*Connection|http\\..*)|nio\\.channels\\..*|io\\.File.*|util\\.concurrent\\..*)");
+
     @ArchTest
     static final ArchRule THE_CONTROLLER_DECIDES_PURELY = classes()
             .that(CORES_OF_THE_CONTROLLER)

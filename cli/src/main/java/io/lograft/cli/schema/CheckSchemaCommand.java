@@ -34,21 +34,34 @@ final class CheckSchemaCommand extends ClusterVerb {
             description = "Compare with this version. Default: those that the subject's compatibility level names.")
     private int version;
 
+    @Option(
+            names = "--topic",
+            paramLabel = "TOPIC",
+            description = "Instead, tell whether the schema reads all records that this topic has.")
+    private String topic;
+
     @Override
     protected Result run(CliContext context, Lograft cluster) throws IOException {
         String subject = schema.subject();
-        SchemaAdmin.Compatibility verdict = cluster.admin().schemas().check(subject, schema.read(), version);
+        if (topic != null && version != 0) {
+            throw new CliFailure(CliFailure.USAGE, "give either --topic or --schema-version");
+        }
+        SchemaAdmin schemas = cluster.admin().schemas();
+        SchemaAdmin.Compatibility verdict = topic == null
+                ? schemas.check(subject, schema.read(), version)
+                : schemas.checkAgainstTopic(subject, schema.read(), topic);
+        String other = topic == null ? subject : "the records of " + topic;
         Checked checked = new Checked(subject, verdict.isCompatible(), verdict.reasons(), verdict.warnings());
         return Result.of(checked, out -> {
                     verdict.reasons().forEach(reason -> out.println(TerminalText.escapeLine(reason)));
                     verdict.warnings().forEach(warning -> out.println("warning: " + TerminalText.escapeLine(warning)));
                     if (verdict.isCompatible()) {
-                        out.println("the schema is compatible with " + subject);
+                        out.println("the schema is compatible with " + other);
                     }
                 })
                 .then(() -> {
                     if (!verdict.isCompatible()) {
-                        throw new CliFailure("INCOMPATIBLE_SCHEMA", "the schema is incompatible with " + subject);
+                        throw new CliFailure("INCOMPATIBLE_SCHEMA", "the schema is incompatible with " + other);
                     }
                 });
     }

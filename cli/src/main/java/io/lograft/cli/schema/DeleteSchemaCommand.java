@@ -1,6 +1,7 @@
 package io.lograft.cli.schema;
 
 import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.Result;
 import io.lograft.client.Lograft;
@@ -35,10 +36,18 @@ final class DeleteSchemaCommand extends ClusterVerb {
     @Option(names = "--permanent", description = "Remove what is softly deleted already.")
     private boolean isPermanent;
 
+    @Option(names = "--force", description = "With --permanent: also if retained records may use the schema.")
+    private boolean isForced;
+
     @Override
     protected Result run(CliContext context, Lograft cluster) {
+        if (isForced && !isPermanent) {
+            throw new CliFailure(CliFailure.USAGE, "--force is only used with --permanent");
+        }
         SchemaAdmin schemas = cluster.admin().schemas();
-        SchemaAdmin.Deletion deletion = isPermanent ? SchemaAdmin.Deletion.PERMANENT : SchemaAdmin.Deletion.SOFT;
+        SchemaAdmin.Deletion deletion = isForced
+                ? SchemaAdmin.Deletion.FORCED
+                : isPermanent ? SchemaAdmin.Deletion.PERMANENT : SchemaAdmin.Deletion.SOFT;
         List<Integer> versions = version == null
                 ? schemas.deleteSubject(subject, deletion)
                 : List.of(schemas.deleteVersion(subject, version, deletion));

@@ -302,7 +302,10 @@ public final class ProducerRuntime {
             Failure failure = WireFailures.read(result.getFailure())
                     .naming(lane.topicId(), lane.partition().topic());
             observers.tell(observer -> observer.batchRefused(failure.code()));
-            step(lane, new SenderEvent.Refused(sent.batch(), sent.senderCorrelationId(), failure));
+            step(
+                    lane,
+                    new SenderEvent.Refused(
+                            sent.batch(), sent.senderCorrelationId(), failure, result.getRefusedRecordCount()));
             return;
         }
         BatchAck ack = new BatchAck(

@@ -56,7 +56,7 @@ public final class TopicRules {
             }
             String name = "topic setting " + config.getKey();
             Optional<CommandReply> refusal = checkValue(name, setting, config.getValue(), metadataVersion)
-                    .or(() -> checkVersion(name, setting.isNewInMetadata(), metadataVersion));
+                    .or(() -> checkKey(setting, metadataVersion));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -79,6 +79,13 @@ public final class TopicRules {
         return needsKafkaParity && metadataVersion < MetadataVersion.KAFKA_PARITY
                 ? Optional.of(tooNew(what, MetadataVersion.KAFKA_PARITY, metadataVersion))
                 : Optional.empty();
+    }
+
+    private static Optional<CommandReply> checkKey(Setting<?> setting, int metadataVersion) {
+        String name = "topic setting " + setting.topicKey();
+        return (setting.section() == SettingSection.SCHEMAS && metadataVersion < MetadataVersion.STORED_PROCEDURES)
+                ? Optional.of(tooNew(name, MetadataVersion.STORED_PROCEDURES, metadataVersion))
+                : checkVersion(name, setting.isNewInMetadata(), metadataVersion);
     }
 
     static CommandReply tooNew(String what, int neededVersion, int metadataVersion) {
@@ -113,10 +120,7 @@ public final class TopicRules {
     static Optional<CommandReply> checkKeys(SortedSet<String> keys, int metadataVersion) {
         return keys.stream()
                 .map(key -> SettingTable.ofTopics().containsKey(key)
-                        ? checkVersion(
-                                "topic setting " + key,
-                                SettingTable.ofTopics().get(key).isNewInMetadata(),
-                                metadataVersion)
+                        ? checkKey(SettingTable.ofTopics().get(key), metadataVersion)
                         : Optional.of(unknown(key)))
                 .flatMap(Optional::stream)
                 .findFirst();

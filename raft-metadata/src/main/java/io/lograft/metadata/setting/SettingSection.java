@@ -9,6 +9,7 @@ public enum SettingSection {
     RETENTION("Retention and compaction"),
     REMOTE("Remote storage"),
     RECORDS("Records"),
+    SCHEMAS("Schema validation"),
     REPLICATION("Replication"),
     BALANCE("Healing and balancing"),
     GROUPS("Consumer groups"),

@@ -63,6 +63,7 @@ public final class SettingTable {
             case RETENTION -> RetentionSettingTable.ROWS;
             case REMOTE -> RemoteSettingTable.ROWS;
             case RECORDS -> RecordSettingTable.ROWS;
+            case SCHEMAS -> SchemaSettingTable.ROWS;
             case REPLICATION -> ReplicationSettingTable.ROWS;
             case BALANCE -> BalanceSettingTable.ROWS;
             case GROUPS -> GroupSettingTable.ROWS;

@@ -52,6 +52,14 @@ final class StoredSettingsTest {
         assertThat(refusal(key, value, MetadataVersion.KAFKA_PARITY)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"value.schema.validation, id", "schema.validation.mode, count", "confluent.key.schema.validation, true"
+    })
+    void schemaValidationWaitsForVersion6(String key, String value) {
+        assertThat(refusal(key, value, MetadataVersion.KAFKA_PARITY)).contains(key, "needs metadata version 6");
+        assertThat(refusal(key, value, MetadataVersion.STORED_PROCEDURES)).isEmpty();
+    }
+
     @Test
     void topicsKeepTheirKeys() {
         assertThat(SettingTable.ofTopics().keySet())

@@ -45,6 +45,7 @@ import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.OwnProcess;
 import io.lograft.broker.replica.compaction.Compactor;
+import io.lograft.broker.service.SchemaValidation;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transport.GrpcTransport;
@@ -124,8 +125,11 @@ public final class BrokerNode implements AutoCloseable {
         try {
             node.endpoints.start(
                     node.sharedServices.leaderWaits(),
-                    detail ->
-                            node.insight.scrape(detail) + node.mirrors.runtime().metrics(),
+                    detail -> node.insight.scrape(detail)
+                            + node.mirrors.runtime().metrics()
+                            + node.schemas
+                                    .validation()
+                                    .metrics(topic -> node.image().topic(topic).isPresent()),
                     node.console::addTo);
             node.security.start(node.metrics);
             node.schemas.start(node.metadataLoop, node.metrics);
@@ -211,8 +215,9 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("codec", LOOPS, member.clocks()),
                 systemThreads.loops("queue", LOOPS, member.clocks()));
 
-        sharedServices = SharedServices.of(serviceParts, threads, remote.reads());
-        schemas = new NodeRegistry(serviceParts, sharedServices, security, fatal);
+        sharedServices = SharedServices.of(serviceParts, threads, remote.reads(), this::schemaValidation);
+        schemas = new NodeRegistry(
+                serviceParts, sharedServices, security, NodeRegistry.records(ownClients, readBudget, session), fatal);
         NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads, schemas.store());
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
                 .service(sharedServices.state(), sharedServices.replicas(), restores.startBackups(metrics), fatal);
@@ -230,7 +235,7 @@ public final class BrokerNode implements AutoCloseable {
                 ownClients,
                 readBudget,
                 security.unreadResponses(),
-                config.operations().decoder());
+                config.operations().decoders());
         endpoints = new Endpoints(
                 config.network(),
                 security,
@@ -267,6 +272,10 @@ public final class BrokerNode implements AutoCloseable {
     private void votersKnown(VoterSet voters, Set<BrokerId> stalled) {
         controller.votersAnnounced(voters, stalled);
         votersWriter.execute(() -> rememberedVoters.remember(voters.addresses()));
+    }
+
+    private SchemaValidation schemaValidation() {
+        return schemas.validation();
     }
 
     private ClusterImage image() {

@@ -7,17 +7,25 @@ import io.lograft.broker.app.listeners.RegistryEndpoint;
 import io.lograft.broker.app.security.NodeSecurity;
 import io.lograft.broker.app.services.NodeServices;
 import io.lograft.broker.app.services.SharedServices;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.BoundedTasks;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.coordinator.CoordinatorTopic;
+import io.lograft.broker.gateway.OwnClients;
+import io.lograft.broker.gateway.ReadBudget;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.schema.grpc.SchemaServiceApi;
+import io.lograft.broker.schema.records.ConsumedRecords;
+import io.lograft.broker.schema.records.RetainedSchemas;
+import io.lograft.broker.schema.records.StoredRecords;
+import io.lograft.broker.schema.records.TopicValidation;
 import io.lograft.broker.schema.registry.ParsedSchemas;
 import io.lograft.broker.schema.rest.RestFront;
+import io.lograft.broker.schema.service.RecordGuards;
 import io.lograft.broker.schema.service.RegistryChanges;
 import io.lograft.broker.schema.service.RegistryReads;
 import io.lograft.broker.schema.service.SchemaWork;
@@ -26,6 +34,7 @@ import io.lograft.broker.schema.store.LedSchemaLog;
 import io.lograft.broker.schema.store.RoutedSchemaLog;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.model.InternalTopic;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Joins a broker's schema registry to its other parts. */
@@ -34,6 +43,7 @@ final class NodeRegistry implements AutoCloseable {
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final int CALLS_MAX = 1_000;
     private static final int CHECK_THREADS = 2;
+    private static final Duration SEARCH_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeSecurity security;
     private final Workers checks;
@@ -46,11 +56,18 @@ final class NodeRegistry implements AutoCloseable {
     private final SchemaStore store;
     private final RegistryReads reads;
     private final RegistryChanges changes;
+    private final RecordGuards guards;
+    private final TopicValidation validation;
     private final LedSchemaLog ledLog;
     private final RegistryEndpoint endpoint;
 
     /** Listens nowhere yet. */
-    NodeRegistry(NodeServices.Parts parts, SharedServices shared, NodeSecurity security, Consumer<Throwable> fatal) {
+    NodeRegistry(
+            NodeServices.Parts parts,
+            SharedServices shared,
+            NodeSecurity security,
+            StoredRecords records,
+            Consumer<Throwable> fatal) {
         RegistryConfig config = parts.config().registry();
         this.security = security;
         endpoint = new RegistryEndpoint(config, security, fatal);
@@ -79,7 +96,9 @@ final class NodeRegistry implements AutoCloseable {
                 session::image, parts.registry(), shared.offsets(), Clock.SYSTEM, new BlockingCalls(brokerCalls));
         SchemaWork work = new SchemaWork(new ParsedSchemas(), checks);
         reads = new RegistryReads(store, work);
-        changes = new RegistryChanges(store, work, () -> MirrorRegistries.idBan(session.image()));
+        guards = new RecordGuards(store, work, new RetainedSchemas(records, Clock.SYSTEM));
+        validation = new TopicValidation(store, clientCalls);
+        changes = new RegistryChanges(store, work, guards, () -> MirrorRegistries.idBan(session.image()));
     }
 
     /** This broker's copy of the registry. */
@@ -87,8 +106,21 @@ final class NodeRegistry implements AutoCloseable {
         return store;
     }
 
+    /** Reads the topics as this broker, within its memory for readers. */
+    static StoredRecords records(OwnClients clients, ReadBudget budget, BrokerSession session) {
+        return new ConsumedRecords(() -> clients.asBroker(SEARCH_REQUEST_TIMEOUT), session::image, reader -> {
+            try (ReadBudget.Reading memory = budget.open(new Tenant("the schema registry"))) {
+                reader.accept(memory);
+            }
+        });
+    }
+
+    TopicValidation validation() {
+        return validation;
+    }
+
     BindableService clientService() {
-        return new SchemaServiceApi(reads, changes, new BlockingCalls(clientCalls));
+        return new SchemaServiceApi(reads, changes, guards, new BlockingCalls(clientCalls));
     }
 
     BindableService brokerService() {

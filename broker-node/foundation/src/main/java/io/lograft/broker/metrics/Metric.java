@@ -334,6 +334,15 @@ public enum Metric {
             "lograft_refused_schemas",
             "Registrations that this broker has refused as invalid or incompatible."),
 
+    INVALID_RECORDS(
+            Section.SCHEMAS,
+            Type.COUNTER,
+            "lograft_schema_invalid_records",
+            "Records that failed schema validation. The outcome is refused or written. A record that is sent again counts again.",
+            "topic",
+            "user",
+            "client_id",
+            "outcome"),
     MIRROR_LAG_TIME(
             Section.MIRRORS,
             Type.GAUGE,

@@ -6,12 +6,12 @@ public record ClientKey(String user, String clientId, String protocol, String ho
     public static final String GRPC = "grpc";
 
     /** Stands for all users, client ids or hosts for which there is no room. */
-    static final String OTHER = "(other)";
+    public static final String OTHER = "(other)";
 
     private static final int TEXT_LENGTH_MAX = 128;
 
     /** Clients choose their ids, which may be 32 KiB long. */
-    static String shortened(String text) {
+    public static String shortened(String text) {
         if (text.length() <= TEXT_LENGTH_MAX) {
             return text;
         }

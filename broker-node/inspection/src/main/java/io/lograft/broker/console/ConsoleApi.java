@@ -75,6 +75,15 @@ final class ConsoleApi {
                 TransactionPages.TransactionList.class,
                 visit -> new TransactionPages(visit.admin().transactions(), visit.query()).list());
 
+        view(
+                "subjects",
+                SchemaPages.SubjectList.class,
+                visit -> new SchemaPages(visit.admin().schemas(), visit.query()).list());
+        view(
+                "subject",
+                SchemaPages.SubjectPage.class,
+                visit -> new SchemaPages(visit.admin().schemas(), visit.query()).subject());
+
         view("mirrors", MirrorPages.MirrorList.class, visit -> new MirrorPages(visit).list());
         view("mirror", MirrorPages.MirrorPage.class, visit -> new MirrorPages(visit).mirror());
         change("pause-mirror", visit -> new MirrorActions(visit).pause());

@@ -13,6 +13,7 @@ import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
 import io.lograft.broker.report.Json;
 import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +46,7 @@ public final class ConsoleHandler implements AutoCloseable {
     private final UserClients clients;
     private final ReadBudget reading;
     private final UnreadResponses unread;
-    private final RecordDecoder decoder;
+    private final Function<Lograft, RecordDecoder> decoders;
     private final ConsoleTurns requests = ConsoleTurns.fourAtATime(TURN_WAIT_MAX);
     private final ConsoleTurns searches = ConsoleTurns.oneAtATime(TURN_WAIT_MAX);
 
@@ -56,8 +57,8 @@ public final class ConsoleHandler implements AutoCloseable {
             OwnClients own,
             ReadBudget reading,
             UnreadResponses unread,
-            RecordDecoder decoder) {
-        this.decoder = decoder;
+            Function<Lograft, RecordDecoder> decoders) {
+        this.decoders = decoders;
         this.access = access;
         this.visitors = visitors;
         this.clients = new UserClients(own);
@@ -157,7 +158,7 @@ public final class ConsoleHandler implements AutoCloseable {
 
     private RecordScan.ScanStep search(Visit visit) {
         try (ReadBudget.Reading memory = reading.open(Tenant.of(visit.caller().identity()))) {
-            return new RecordScan(visit, memory, decoder).run();
+            return new RecordScan(visit, memory, decoders.apply(visit.cluster())).run();
         }
     }
 

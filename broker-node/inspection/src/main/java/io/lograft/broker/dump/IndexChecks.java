@@ -9,7 +9,7 @@ import java.util.Optional;
  * Compares the two indexes of a segment with its batches, which pass by in order: each entry of the offset index has to
  * be the last offset and the position of a batch, each entry of the time index the greatest timestamp up to a batch
  * that has it. In a closed segment the time index has to be complete: at each entry of the offset index, and at the
- * end, its last entry is the greatest timestamp so far. Both may be empty, though. For one segment.
+ * end, its last entry is the greatest timestamp so far. For one segment.
  */
 final class IndexChecks implements Closeable {
     private static final long NONE = Long.MIN_VALUE;
@@ -24,6 +24,7 @@ final class IndexChecks implements Closeable {
     private long lastRelativeOffset = -1;
     private long lastTimestampMs = NONE;
     private long maxTimestampMs = NONE;
+    private long batches;
 
     private IndexChecks(
             DumpOutput out, long base, boolean isClosed, Optional<IndexCursor> offsets, Optional<IndexCursor> times) {
@@ -90,6 +91,7 @@ final class IndexChecks implements Closeable {
 
     /** The next batch of the segment. */
     void frame(Frame frame) throws IOException {
+        batches++;
         maxTimestampMs = Math.max(maxTimestampMs, frame.maxTimestampMs());
         boolean isIndexed = false;
         while (hasOffsetEntry && Integer.toUnsignedLong(offsets.get().value()) <= frame.position()) {
@@ -157,9 +159,7 @@ final class IndexChecks implements Closeable {
             beyond(times.get(), base + times.get().value(), isTorn);
             nextTimeEntry();
         }
-        // The broker empties the time index when it loads a segment without offset entries, as after a compaction.
-        boolean hasEntries = lastRelativeOffset >= 0 || lastTimestampMs != NONE;
-        if (isClosed && hasEntries && times.isPresent() && !isTorn) {
+        if (isClosed && batches > 0 && times.isPresent() && !isTorn) {
             checkComplete(lastOffset);
         }
     }

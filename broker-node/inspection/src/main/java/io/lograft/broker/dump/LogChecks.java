@@ -5,9 +5,9 @@ import io.lograft.broker.log.state.ProducerStates;
 import io.lograft.model.EpochStart;
 import io.lograft.record.BatchHeader;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Map;
 
 /**
  * Checks the batches of a log, one segment after the other: offsets follow each other without a gap, or rise where the
@@ -18,12 +18,11 @@ final class LogChecks {
     /** Entries of snapshots that are compared with the log; of more the structure is checked only. */
     private static final int SNAPSHOT_ENTRIES_MAX = 200_000;
 
-    private record LastBatch(String snapshotPath, ProducerStates.Entry entry) {}
-
     private final DumpOutput out;
     private final PartitionContext surroundings;
-    private final NavigableMap<Long, LastBatch> producers = new TreeMap<>();
+    private final Map<Long, ProducerStates.Entry> producers = new HashMap<>();
     private final TransactionChecks transactions;
+    private String snapshotPath = "";
     private long firstOffset;
     private long nextOffset = -1;
     private int lastEpoch = -1;
@@ -43,9 +42,10 @@ final class LogChecks {
         if (producers.size() + entries.size() > SNAPSHOT_ENTRIES_MAX) {
             return false;
         }
+        snapshotPath = path;
         for (ProducerStates.Entry entry : entries) {
             if (entry.hasBatch()) {
-                producers.put(entry.lastOffset(), new LastBatch(path, entry));
+                producers.put(entry.lastOffset(), entry);
             }
             transactions.expect(path, entry);
         }
@@ -135,24 +135,16 @@ final class LogChecks {
     }
 
     private void producer(String path, Frame frame, BatchHeader header) {
-        if (header.recordCount() == 0 && !header.hasProducer()) {
-            // Compaction has put it in the place of batches, which older snapshots still name.
-            producers
-                    .subMap(frame.baseOffset(), Math.max(frame.baseOffset(), frame.nextOffset()))
-                    .clear();
+        ProducerStates.Entry expected = producers.remove(frame.lastOffset());
+        if (expected == null) {
             return;
         }
-        LastBatch named = producers.remove(frame.lastOffset());
-        if (named == null) {
-            return;
-        }
-        ProducerStates.Entry expected = named.entry();
         boolean fits = expected.producerId() == header.producerId()
                 && expected.epoch() == header.producerEpoch()
                 && expected.lastSequence() == header.lastSequence();
         if (!fits && !header.isControl()) {
             out.problem(
-                    named.snapshotPath(),
+                    snapshotPath,
                     -1,
                     frame.lastOffset(),
                     "the snapshot says producer " + expected.producerId()
@@ -186,14 +178,18 @@ final class LogChecks {
         if (!isWhole || surroundings.compactedTo() > 0) {
             return;
         }
-        producers.subMap(firstOffset, Math.max(firstOffset, nextOffset)).values().stream()
-                .findFirst()
-                .ifPresent(missing -> out.problem(
-                        missing.snapshotPath(),
+        producers.values().stream()
+                .filter(entry -> entry.lastOffset() >= firstOffset && entry.lastOffset() < nextOffset)
+                .mapToLong(ProducerStates.Entry::lastOffset)
+                .sorted()
+                .limit(1)
+                .forEach(offset -> out.problem(
+                        snapshotPath,
                         -1,
-                        missing.entry().lastOffset(),
-                        "a batch of producer " + missing.entry().producerId() + " ends at offset "
-                                + missing.entry().lastOffset() + " by the snapshot, but none does in the log"));
+                        offset,
+                        "a batch of producer "
+                                + producers.get(offset).producerId() + " ends at offset " + offset
+                                + " by the snapshot, but none does in the log"));
     }
 
     /** The offset after the last batch; -1 where there was nothing. */

@@ -23,21 +23,21 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /** Compactions for tests, and what a consumer makes of what they leave. */
-public final class Compactions {
+final class Compactions {
     static final KeyHasher HASHER = new KeyHasher(11, 13);
-    public static final long MUCH_MEMORY = 1 << 20;
+    static final long MUCH_MEMORY = 1 << 20;
     private static final int SMALL_BUFFER_BYTES = 300;
 
     private Compactions() {}
 
     /** Compacted whenever there is anything dirty; tombstones stay for this long. */
-    public static LogConfig compacted(LogConfig config, long tombstoneMs) {
+    static LogConfig compacted(LogConfig config, long tombstoneMs) {
         return config.withCleanup(new CleanupConfig(
                 false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0, 0, Long.MAX_VALUE, tombstoneMs)));
     }
 
     /** A record of each pair of key and value; a value of null is a tombstone. */
-    public static ByteBuffer batch(BatchOptions options, long timestampMs, String... keysAndValues) {
+    static ByteBuffer batch(BatchOptions options, long timestampMs, String... keysAndValues) {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         for (int i = 0; i < keysAndValues.length; i += 2) {
             builder.append(timestampMs, bytes(keysAndValues[i]), bytes(keysAndValues[i + 1]));
@@ -54,7 +54,7 @@ public final class Compactions {
     }
 
     /** Compacts all that may be, in as many runs as it takes; returns the number of runs that did something. */
-    public static int run(PartitionLog log, long highWatermark, long nowMs, long mapBytes) throws IOException {
+    static int run(PartitionLog log, long highWatermark, long nowMs, long mapBytes) throws IOException {
         return run(log, highWatermark, nowMs, mapBytes, SMALL_BUFFER_BYTES);
     }
 

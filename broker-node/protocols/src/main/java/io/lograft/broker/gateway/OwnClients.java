@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /** Connects the SDK to its own broker, for the simple API and the console. The simple API reads in the broker's rack. */
 public record OwnClients(Supplier<String> address, Credentials ofBroker, String rack) {
     /** This client has all rights, so the caller must have authorized the request. */
-    Lograft asBroker(Duration requestTimeout) {
+    public Lograft asBroker(Duration requestTimeout) {
         return connect(requestTimeout, ofBroker);
     }
 

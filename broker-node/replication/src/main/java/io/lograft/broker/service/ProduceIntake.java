@@ -1,6 +1,6 @@
 package io.lograft.broker.service;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.lograft.broker.access.Caller;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.participant.TransactionFlow;
@@ -14,6 +14,8 @@ import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.transport.Flushable;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.Rewinds;
+import io.lograft.broker.validation.SchemaFaults;
+import io.lograft.broker.validation.SchemaRules;
 import io.lograft.broker.validation.TransactionCheck;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
@@ -28,11 +30,12 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Takes the batches of one client into the partitions that this broker leads. They are checked here; compressed ones on
- * a loop of their own, as that takes long. Batches keep their order: where one is being checked, the next ones wait
- * behind it.
+ * a loop of their own, as that takes long. Batches keep their order: where one is being checked, or waits for the
+ * schema registry, the next ones wait behind it.
  *
  * <p>{@link #accept} is for one thread at a time.
  */
@@ -42,8 +45,20 @@ public final class ProduceIntake {
      * The parts that all intakes of a broker share.
      *
      * @param codecs where batches are decompressed and compressed; each client has one of the loops
+     * @param schemas asked only for topics with schema validation
      */
-    public record Environment(PartitionRegistry partitions, Leaderships leaderships, EventLoopGroup codecs) {}
+    public record Environment(
+            PartitionRegistry partitions,
+            Leaderships leaderships,
+            EventLoopGroup codecs,
+            Supplier<SchemaValidation> schemas) {
+        /** For a broker none of whose topics has schema validation. */
+        public Environment(PartitionRegistry partitions, Leaderships leaderships, EventLoopGroup codecs) {
+            this(partitions, leaderships, codecs, () -> {
+                throw new IllegalStateException("this broker has no schema registry");
+            });
+        }
+    }
 
     /**
      * One batch as it came.
@@ -97,15 +112,27 @@ public final class ProduceIntake {
     @FunctionalInterface
     public interface Reply extends ProduceWork.Reply {}
 
+    private static final BatchFault NO_REGISTRY = new BatchFault(
+            ErrorCode.BUSY,
+            "a record names a schema that this broker does not know, and the registry cannot be read now");
+
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
     private final EventLoop codec;
     private final Flushable answers;
     private final Rewinds rewinds = new Rewinds();
 
-    /** Batches with the codec loop, which those that follow must not overtake. */
-    @GuardedBy("this")
-    private int codecBatches;
+    private final Supplier<SchemaValidation> schemas;
+    private final CodecLine line;
+
+    /** A batch whose frame is sound. */
+    private record Arrival(
+            Batch batch,
+            Optional<Caller> sender,
+            PartitionRuntime partition,
+            RecordBatch framed,
+            long arrivedNs,
+            Reply reply) {}
 
     /**
      * Takes batches for a new client.
@@ -118,10 +145,17 @@ public final class ProduceIntake {
         this.leaderships = environment.leaderships();
         this.codec = environment.codecs().loopFor(number);
         this.answers = answers;
+        this.schemas = environment.schemas();
+        this.line = new CodecLine(codec, () -> schemas.get().catchUp(), answers);
+    }
+
+    /** Takes a batch that the broker itself has made. */
+    public void accept(Batch batch, Reply reply) {
+        accept(batch, Optional.empty(), reply);
     }
 
     /** Hands the batch to its partition, or refuses it; the reply comes once, on any thread. */
-    public void accept(Batch batch, Reply reply) {
+    public void accept(Batch batch, Optional<Caller> sender, Reply reply) {
         Optional<PartitionRuntime> found = partitions.find(batch.partition());
         if (found.isEmpty()) {
             rewinds.refusedUnread(batch.partition());
@@ -155,18 +189,11 @@ public final class ProduceIntake {
             refuse(reply, partition, mismatch.get(), List.of());
             return;
         }
-        Batch placed = placed(batch, header);
-        if (!isForCodec(check.isCostly(header))) {
-            finish(placed, partition, frame.batch(), arrivedNs, reply);
+        Arrival arrival = new Arrival(placed(batch, header), sender, partition, frame.batch(), arrivedNs, reply);
+        if (!check.isCostly(header) && line.isEmpty() && tryFinish(arrival, CodecLine.Schemas.PERHAPS_OUTDATED)) {
             return;
         }
-        boolean isTaken = codec.tryExecute(() -> {
-            finish(placed, partition, frame.batch(), arrivedNs, reply);
-            leftCodec();
-            answers.flush();
-        });
-        if (!isTaken) {
-            leftCodec();
+        if (!line.tryAdd(known -> tryFinish(arrival, known))) {
             partition.countRefusal(ErrorCode.BUSY);
             refuse(reply, ErrorCode.BUSY, "the loop that decompresses batches is overloaded");
         }
@@ -187,39 +214,61 @@ public final class ProduceIntake {
         refuse(reply, ErrorCode.BUSY, why);
     }
 
-    private synchronized boolean isForCodec(boolean isCostly) {
-        boolean isForCodec = isCostly || codecBatches > 0;
-        codecBatches += isForCodec ? 1 : 0;
-        return isForCodec;
-    }
-
-    private synchronized void leftCodec() {
-        codecBatches--;
-    }
-
-    /** Checks the records of a batch whose frame is sound, and hands it to its partition. */
-    private void finish(Batch batch, PartitionRuntime partition, RecordBatch framed, long arrivedNs, Reply reply) {
+    /** Checks the records of a batch, and hands it to its partition. False if it must wait for the registry first. */
+    private boolean tryFinish(Arrival arrival, CodecLine.Schemas known) {
+        PartitionRuntime partition = arrival.partition();
         ProduceCheck check = partition.produceCheck();
         long wallMs = codec.clock().wallMs();
-        BatchVerdict verdict = check.finish(framed, wallMs);
+        BatchVerdict verdict = check.finish(arrival.framed(), wallMs);
         if (verdict.fault().isPresent()) {
             BatchFault fault = verdict.fault().get();
             boolean isAboutRecords =
                     fault.code() == ErrorCode.INVALID_TIMESTAMP || fault.code() == ErrorCode.INVALID_REQUEST;
-            refuse(reply, partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
-            return;
+            refuse(
+                    arrival.reply(),
+                    partition,
+                    fault,
+                    isAboutRecords ? check.faultyRecords(arrival.framed(), wallMs) : List.of());
+            return true;
         }
-        SentSequences sequences = assignToUser(verdict.batch(), batch);
+        SchemaRules rules = check.rules().schemas();
+        SchemaFaults faults = rules.checksAnything()
+                ? schemas.get().check(partition.topicPartition().topic(), rules, arrival.framed())
+                : SchemaFaults.NONE;
+        if (faults.mayBeOutdated() && known == CodecLine.Schemas.PERHAPS_OUTDATED) {
+            return false;
+        }
+        boolean isInDoubt = faults.mayBeOutdated() && known == CodecLine.Schemas.UNREADABLE;
+        if (faults.count() > 0 && !isInDoubt) {
+            schemas.get().count(partition.topicPartition().topic(), arrival.sender(), rules, faults);
+        }
+        if (faults.count() == 0 || !rules.isEnforced()) {
+            handOver(arrival, verdict.batch());
+        } else if (isInDoubt) {
+            refuse(arrival.reply(), partition, NO_REGISTRY, List.of());
+        } else {
+            refuse(arrival.reply(), partition, faults.fault(), faults.named());
+        }
+        return true;
+    }
+
+    private void handOver(Arrival arrival, RecordBatch checked) {
+        Batch batch = arrival.batch();
+        PartitionRuntime partition = arrival.partition();
+        Reply reply = arrival.reply();
+        SentSequences sequences = assignToUser(checked, batch);
         ProduceWork work = new ProduceWork(
-                verdict.batch().bytes(),
-                verdict.batch().header(),
+                checked.bytes(),
+                checked.header(),
                 batch.acks(),
-                arrivedNs,
+                arrival.arrivedNs(),
                 batch.timeoutMs(),
                 batch.clientLeaderEpoch(),
                 sequences,
                 ReplicaEvent.Produced.AT_LOG_END,
-                framed.header().isTransactional() ? batch.transaction().orElseThrow() : null,
+                arrival.framed().header().isTransactional()
+                        ? batch.transaction().orElseThrow()
+                        : null,
                 reply,
                 answers);
         if (!partition.produce(work)) {

@@ -52,9 +52,11 @@ public final class ProduceCheck {
         return rules.ban().isPresent() ? BatchVerdict.refused(rules.ban().get().fault()) : validator.checkSingle(batch);
     }
 
-    /** True where {@link #finish} takes long enough to keep others waiting: it has to decompress or to compress. */
+    /** True where checking the records takes long enough to keep others waiting: it decompresses, compresses or needs parsed schemas. */
     public boolean isCostly(BatchHeader header) {
-        return header.codecBits() != Compression.NONE.bits() || changesCodec(header);
+        return header.codecBits() != Compression.NONE.bits()
+                || changesCodec(header)
+                || rules.schemas().isCostly();
     }
 
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */

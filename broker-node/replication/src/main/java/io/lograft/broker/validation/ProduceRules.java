@@ -18,7 +18,8 @@ public record ProduceRules(
         CompressionRules compression,
         TimestampRules timestamps,
         boolean areKeysNeeded,
-        Optional<WriteBan> ban) {
+        Optional<WriteBan> ban,
+        SchemaRules schemas) {
     /** No batch is larger. The metadata of an earlier version may hold a greater setting. */
     public static final int BATCH_BYTES_LIMIT = RecordSettingTable.BATCH_BYTES_LIMIT;
 
@@ -30,17 +31,17 @@ public record ProduceRules(
 
     /** Records may come without a key. */
     public ProduceRules(int batchBytesMax, CompressionRules compression, TimestampRules timestamps) {
-        this(batchBytesMax, compression, timestamps, false, Optional.empty());
+        this(batchBytesMax, compression, timestamps, false, Optional.empty(), SchemaRules.NONE);
     }
 
     /** The same for a compacted topic. */
     public ProduceRules requiringKeys() {
-        return new ProduceRules(batchBytesMax, compression, timestamps, true, ban);
+        return new ProduceRules(batchBytesMax, compression, timestamps, true, ban, schemas);
     }
 
     /** The same for a topic that may be read-only. */
     public ProduceRules under(Optional<WriteBan> other) {
-        return new ProduceRules(batchBytesMax, compression, timestamps, areKeysNeeded, other);
+        return new ProduceRules(batchBytesMax, compression, timestamps, areKeysNeeded, other, schemas);
     }
 
     /** Nothing but a size. */
@@ -57,6 +58,9 @@ public record ProduceRules(
         return new ProduceRules(
                 RecordSettingTable.MESSAGE_BYTES_MAX.ofTopic(topic).orElse(batchBytesMax),
                 compression.with(topic),
-                isAppendTime ? TimestampRules.ANY : timestamps.with(topic));
+                isAppendTime ? TimestampRules.ANY : timestamps.with(topic),
+                false,
+                Optional.empty(),
+                SchemaRules.of(topic));
     }
 }

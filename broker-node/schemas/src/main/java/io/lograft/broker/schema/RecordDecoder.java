@@ -5,6 +5,7 @@ import io.lograft.broker.schema.format.PayloadSchema;
 import io.lograft.broker.schema.format.RecordPart;
 import io.lograft.broker.schema.format.SchemaEnvelope;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.SchemaAdmin;
 import io.lograft.record.RecordHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,22 +31,23 @@ public final class RecordDecoder {
     private final int payloadBytesMax;
 
     /**
-     * Creates a decoder.
+     * Creates a decoder that asks another registry.
      *
      * @param payloadBytesMax larger keys and values are not decoded
      * @param clockNs a monotonic clock, by which failures expire
      */
     public RecordDecoder(SchemaRegistry registry, int payloadBytesMax, LongSupplier clockNs) {
-        this.schemas = new SchemaCache(registry, clockNs);
+        this(new RestLookup(registry), payloadBytesMax, clockNs);
+    }
+
+    private RecordDecoder(SchemaLookup lookup, int payloadBytesMax, LongSupplier clockNs) {
+        this.schemas = new SchemaCache(lookup, clockNs);
         this.payloadBytesMax = payloadBytesMax;
     }
 
-    /** A decoder that only says which schema a record names. */
-    public static RecordDecoder withoutRegistry() {
-        SchemaRegistry none = path -> {
-            throw new IOException("no schema registry is configured; set schema.registry.url to decode it");
-        };
-        return new RecordDecoder(none, Integer.MAX_VALUE, () -> 0);
+    /** A decoder that asks the cluster's own registry. */
+    public static RecordDecoder builtIn(SchemaAdmin schemas, int payloadBytesMax) {
+        return new RecordDecoder(new BuiltInLookup(schemas), payloadBytesMax, System::nanoTime);
     }
 
     public DecodedPart key(ConsumerRecord record) {

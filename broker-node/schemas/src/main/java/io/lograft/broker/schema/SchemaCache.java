@@ -28,7 +28,7 @@ final class SchemaCache {
 
     private record Key(String subject, String id) {}
 
-    private final SchemaRegistry registry;
+    private final SchemaLookup lookup;
     private final LongSupplier clockNs;
 
     /** Least recently used first. Guarded by this. */
@@ -46,8 +46,8 @@ final class SchemaCache {
     private IOException outage;
     private long failedAtNs;
 
-    SchemaCache(SchemaRegistry registry, LongSupplier clockNs) {
-        this.registry = registry;
+    SchemaCache(SchemaLookup lookup, LongSupplier clockNs) {
+        this.lookup = lookup;
         this.clockNs = clockNs;
     }
 
@@ -84,7 +84,7 @@ final class SchemaCache {
                     + " ids were unknown or unusable; these bytes probably have no schema");
         }
         try {
-            SchemaLoader.Loaded loaded = new SchemaLoader(registry, clockNs).load(key.subject(), envelope);
+            SchemaLoader.Loaded loaded = new SchemaLoader(lookup, clockNs).forDecoding(key.subject(), envelope);
             keep(key, loaded);
             return loaded.schema();
         } catch (DecodeException unusable) {

@@ -2,7 +2,7 @@ package io.lograft.broker.schema;
 
 import java.io.IOException;
 
-/** A registry with Confluent's REST API. */
+/** Another registry, with Confluent's REST API. */
 public interface SchemaRegistry {
     /**
      * Sends a GET request.

@@ -1,11 +1,10 @@
 /**
- * Decodes Avro, Protobuf and JSON Schema records to JSON, for the console and {@code consume --decode}.
+ * Decodes Avro, Protobuf and JSON Schema records to JSON and back, for the console and the command line.
  *
  * <p>Start at {@link io.lograft.broker.schema.RecordDecoder}. It finds the schema's id in a record, and gets the schema
- * from {@code SchemaCache}. {@code SchemaLoader} reads the answers of a registry with Confluent's REST API. The package
- * {@code format} reads the payloads.
+ * from {@code SchemaCache}. {@code SchemaLoader} follows its references through a {@code SchemaLookup}, which asks the
+ * built-in registry or another one. The package {@code format} reads the payloads.
  *
- * <p>Records and schemas are untrusted: sizes, depths and the number of requests are limited. The network is behind
- * {@link io.lograft.broker.schema.SchemaRegistry}.
+ * <p>Records and schemas are untrusted: sizes, depths and the number of requests are limited.
  */
 package io.lograft.broker.schema;

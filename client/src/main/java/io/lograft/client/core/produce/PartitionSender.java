@@ -173,7 +173,7 @@ public final class PartitionSender {
         markEarlierUncertain(batch);
         if (code == ErrorCode.DUPLICATE_SEQUENCE) {
             onAcknowledged(new SenderEvent.Acknowledged(batch, BatchAck.withoutOffset(partition)), effects);
-        } else if (batch.recordCount() > 1 && isFixedBySplitting(batch, code)) {
+        } else if (batch.recordCount() > 1 && (isFixedBySplitting(batch, code) || hasSoundRecords(event))) {
             recall(false);
             replaceByHalves(batch);
         } else if (code == ErrorCode.UNKNOWN_PRODUCER && isForgotten(batch)) {
@@ -470,6 +470,16 @@ public final class PartitionSender {
         return config.isNamed()
                 ? !NamedStops.isCausedBy(code)
                 : code == ErrorCode.RECORD_TOO_LARGE && !batch.isUncertain;
+    }
+
+    /** A record must not fail for the fault of another, which may be another client's in the simple API. */
+    private boolean hasSoundRecords(SenderEvent.Refused event) {
+        ProducerBatch batch = event.batch();
+        return event.blamedCount() > 0
+                && event.blamedCount() < batch.recordCount()
+                && !batch.isUncertain
+                && !config.isNamed()
+                && !isInTransaction();
     }
 
     private static boolean leavesOutcomeOpen(ErrorCode code) {

@@ -24,8 +24,16 @@ public sealed interface SenderEvent {
     /** The leader acknowledged a batch. */
     record Acknowledged(ProducerBatch batch, BatchAck ack) implements SenderEvent {}
 
-    /** A broker refused the copy of a batch that was sent under this correlation id. */
-    record Refused(ProducerBatch batch, long correlationId, Failure failure) implements SenderEvent {}
+    /**
+     * A broker refused the copy of a batch that was sent under this correlation id.
+     *
+     * @param blamedCount how many of its records are at fault; 0 if the refusal is about the whole batch
+     */
+    record Refused(ProducerBatch batch, long correlationId, Failure failure, int blamedCount) implements SenderEvent {
+        public Refused(ProducerBatch batch, long correlationId, Failure failure) {
+            this(batch, correlationId, failure, 0);
+        }
+    }
 
     /** All brokers understand batches that leave sequences out, as a leader says in its answers. */
     record TakesGaps() implements SenderEvent {

@@ -279,6 +279,23 @@ class PartitionSenderTest {
     }
 
     @Test
+    void aBatchIsSplitUntilOnlyItsFaultyRecordsFail() {
+        start();
+        append("sound");
+        append("bad-1");
+        append("bad-2");
+        source.close();
+        ProducerBatch whole = sent(on(SenderEvent.Wake.INSTANCE)).get(0);
+        Failure invalid = new Failure(ErrorCode.INVALID_REQUEST, "no schema");
+
+        List<ProducerBatch> halves = sent(on(new SenderEvent.Refused(whole, whole.correlationId(), invalid, 2)));
+        acknowledge(halves.get(0), 7);
+        on(new SenderEvent.Refused(halves.get(1), halves.get(1).correlationId(), invalid, 2));
+
+        assertThat(outcomes).containsExactly("sound at 7", "bad-1 INVALID_REQUEST", "bad-2 INVALID_REQUEST");
+    }
+
+    @Test
     void aRefusalThatOvertakesAnAcknowledgementChangesNoIdentity() {
         start();
         List<ProducerBatch> inFlight = fill(3);

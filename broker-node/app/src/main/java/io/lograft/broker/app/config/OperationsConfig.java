@@ -2,8 +2,10 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.HttpRegistry;
 import io.lograft.broker.schema.RecordDecoder;
+import io.lograft.client.Lograft;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The settings of this broker's place and role, and those that concern only operators.
@@ -29,10 +31,13 @@ public record OperationsConfig(
     /** A decoded record takes many times its size, in the memory of a broker that has other work. */
     private static final int DECODED_BYTES_MAX = 1 << 20;
 
-    /** Creates a decoder for the console, with a cache of its own. */
-    public RecordDecoder decoder() {
-        return schemaRegistry
-                .map(registry -> registry.decoder(DECODED_BYTES_MAX))
-                .orElseGet(RecordDecoder::withoutRegistry);
+    /**
+     * Gives the console a decoder for a user's client. Another registry has one cache for all users. The built-in one
+     * checks each user's rights, so they share nothing.
+     */
+    public Function<Lograft, RecordDecoder> decoders() {
+        Optional<RecordDecoder> shared = schemaRegistry.map(registry -> registry.decoder(DECODED_BYTES_MAX));
+        return cluster ->
+                shared.orElseGet(() -> RecordDecoder.builtIn(cluster.admin().schemas(), DECODED_BYTES_MAX));
     }
 }

@@ -23,6 +23,7 @@ import io.lograft.broker.service.PartitionChanges;
 import io.lograft.broker.service.ProduceIntake;
 import io.lograft.broker.service.ProduceLimits;
 import io.lograft.broker.service.ProducerIds;
+import io.lograft.broker.service.SchemaValidation;
 import io.lograft.broker.service.offset.LeaderOffsets;
 import io.lograft.broker.service.quorum.QuorumReader;
 import io.lograft.broker.service.read.PartitionReader;
@@ -31,6 +32,7 @@ import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.service.TransactionCoordination;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.InternalTopic;
+import java.util.function.Supplier;
 
 /** The services for the clients of every protocol; made once for a broker. */
 public record SharedServices(
@@ -54,7 +56,11 @@ public record SharedServices(
     private static final long PRODUCE_TIMEOUT_MS = 30_000;
     private static final long PRODUCE_TIMEOUT_MS_MAX = 300_000;
 
-    public static SharedServices of(NodeServices.Parts parts, NodeServices.Threads threads, RemoteReads remote) {
+    public static SharedServices of(
+            NodeServices.Parts parts,
+            NodeServices.Threads threads,
+            RemoteReads remote,
+            Supplier<SchemaValidation> schemas) {
         BrokerSession session = parts.session();
         LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
         NodeState state = NodeState.of(parts.config(), session);
@@ -73,7 +79,7 @@ public record SharedServices(
                 parts.clients().coordinating(),
                 parts.config().transactions().settings());
         ProduceIntake.Environment intakes =
-                new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec());
+                new ProduceIntake.Environment(parts.registry(), parts.facts(), threads.codec(), schemas);
         PartitionReader reader = new PartitionReader(
                 parts.registry(), parts.facts(), new ReadJudge(parts.facts(), barrier), offsets, remote);
         GroupCoordination groups = new GroupCoordination(parts.coordinators(), offsetsTopic, barrier);

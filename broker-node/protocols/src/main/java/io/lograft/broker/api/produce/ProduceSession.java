@@ -130,7 +130,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
             answer.complete(outcome, appendTimeMs);
         };
         try {
-            partitionOf(request, reply).ifPresent(partition -> intake.accept(batchOf(request, partition), reply));
+            partitionOf(request, reply)
+                    .ifPresent(partition -> intake.accept(batchOf(request, partition), caller, reply));
         } catch (RuntimeException failed) {
             // Nothing that a client sends may keep the room, or end a loop that others share.
             LOG.error("a produced batch could not be checked", failed);
@@ -206,7 +207,8 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                         .setReplicasFlushed(acknowledged.replicasFlushed())
                         .setDuplicate(acknowledged.duplicate());
             case ProduceOutcome.Refused refused -> {
-                ProduceResult.Builder builder = result(correlationId, refused.code(), refused.message());
+                ProduceResult.Builder builder = result(correlationId, refused.code(), refused.message())
+                        .setRefusedRecordCount(refused.records().size());
                 if (isAboutLeadership(refused.code())) {
                     builder.setLeaderHint(facts.hint(refused.leader(), refused.leaderEpoch()));
                 }

@@ -97,6 +97,7 @@ public final class ProduceHandler implements RequestHandler {
                                     ? batch
                                     : batch.inTransaction(
                                             transactionalId, KafkaFields.flow(call.api(), call.version())),
+                            Optional.of(call.caller()),
                             (outcome, appendTimeMs) -> answers.take(at, outcome, appendTimeMs));
                 }
             }

@@ -7,7 +7,6 @@ package io.lograft.broker.remote.store;
 public final class BytePace {
     private final double bytesPerSecond;
     private double nextMs = -Double.MAX_VALUE;
-    private long latestMs = Long.MIN_VALUE;
     private long totalDelayMs;
 
     public BytePace(long bytesPerSecond) {
@@ -20,11 +19,9 @@ public final class BytePace {
 
     /** Counts a transfer, and returns in how many milliseconds it may begin. */
     public synchronized long book(long bytes, long nowMs) {
-        // A thread that read the clock before another one may get here after it.
-        latestMs = Math.max(latestMs, nowMs);
-        double beginMs = Math.max((double) latestMs, nextMs);
+        double beginMs = Math.max((double) nowMs, nextMs);
         nextMs = beginMs + 1_000.0 * (double) bytes / bytesPerSecond;
-        long delayMs = (long) (beginMs - (double) latestMs);
+        long delayMs = (long) (beginMs - (double) nowMs);
         totalDelayMs += delayMs;
         return delayMs;
     }

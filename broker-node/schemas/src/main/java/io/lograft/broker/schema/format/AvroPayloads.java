@@ -21,7 +21,7 @@ final class AvroPayloads {
     /** Nulls take no bytes, so a few bytes can stand for billions of them. */
     private static final int VALUES_PER_BYTE = 64;
 
-    private static final int VALUES_FREE = 10_000;
+    private static final int VALUES_FREE = 1_000;
 
     private final CodedInputStream in;
     private final int size;

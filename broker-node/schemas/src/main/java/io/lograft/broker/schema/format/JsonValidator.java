@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /** Validates documents with networknt's library, which may load nothing but the drafts that its jar has. */
 final class JsonValidator {
-    private static final int STEPS_FREE = 100_000;
+    private static final int STEPS_FREE = 5_000;
     private static final int STEPS_PER_BYTE = 100;
 
     private static final SchemaRegistryConfig CONFIG = SchemaRegistryConfig.builder()

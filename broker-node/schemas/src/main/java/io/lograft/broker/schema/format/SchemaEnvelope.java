@@ -1,8 +1,12 @@
 package io.lograft.broker.schema.format;
 
 import io.lograft.record.RecordHeader;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -12,40 +16,73 @@ import java.util.UUID;
  * <p>The id is {@code 00} and an int32, or {@code 01} and a GUID. It is in a header, or else before the payload. For
  * Protobuf, the path to the message type follows the id.
  *
- * @param resource where the registry has the schema
+ * @param number 0 if the id is a GUID
+ * @param guid null if the id is a number
  * @param afterIdInHeader the rest of the header; null if the id is a prefix
  */
-public record SchemaEnvelope(String schemaId, String resource, ByteBuffer afterIdInHeader, ByteBuffer payload) {
+public record SchemaEnvelope(int number, UUID guid, ByteBuffer afterIdInHeader, ByteBuffer payload) {
     private static final byte NUMBER = 0;
     private static final byte GUID = 1;
+    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
     private static final int GUID_BYTES = 16;
+    private static final VarHandle BIG_ENDIAN_INT =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     /** Empty if the part names no schema. */
     public static Optional<SchemaEnvelope> of(RecordPart part, ByteBuffer bytes, List<RecordHeader> headers) {
-        for (RecordHeader header : headers.reversed()) {
+        for (int index = headers.size() - 1; index >= 0; index--) {
+            RecordHeader header = headers.get(index);
             if (header.key().equals(part.header()) && header.value() != null) {
-                ByteBuffer id = ByteBuffer.wrap(header.value());
-                if (id.remaining() > GUID_BYTES && id.get(0) == GUID) {
-                    String guid = new UUID(id.getLong(1), id.getLong(1 + Long.BYTES)).toString();
-                    return Optional.of(new SchemaEnvelope(
-                            guid, "/schemas/guids/" + guid, id.position(1 + GUID_BYTES), bytes.slice()));
-                }
-                return numbered(id, id, bytes.slice());
+                return ofHeader(ByteBuffer.wrap(header.value()), bytes.slice());
             }
         }
-        ByteBuffer prefixed = bytes.slice();
-        return numbered(prefixed, null, prefixed);
+        int number = numberIn(bytes);
+        return number <= 0 ? Optional.empty() : Optional.of(new SchemaEnvelope(number, null, null, afterNumber(bytes)));
     }
 
-    /** Moves {@code id} past the number. Registries count from 1, so a small big-endian long is no prefix. */
-    private static Optional<SchemaEnvelope> numbered(ByteBuffer id, ByteBuffer afterIdInHeader, ByteBuffer payload) {
-        if (id.remaining() <= Integer.BYTES || id.get() != NUMBER) {
-            return Optional.empty();
+    private static Optional<SchemaEnvelope> ofHeader(ByteBuffer id, ByteBuffer payload) {
+        if (id.remaining() > GUID_BYTES && id.get(0) == GUID) {
+            UUID guid = new UUID(id.getLong(1), id.getLong(1 + Long.BYTES));
+            return Optional.of(new SchemaEnvelope(0, guid, id.position(1 + GUID_BYTES), payload));
         }
-        int number = id.getInt();
-        return number <= 0
-                ? Optional.empty()
-                : Optional.of(new SchemaEnvelope(
-                        Integer.toString(number), "/schemas/ids/" + number, afterIdInHeader, payload));
+        int number = numberIn(id);
+        return number <= 0 ? Optional.empty() : Optional.of(new SchemaEnvelope(number, null, afterNumber(id), payload));
+    }
+
+    /** Not positive if there is none. Registries count from 1, so a small big-endian long is no prefix. */
+    private static int numberIn(ByteBuffer bytes) {
+        return (bytes.remaining() < PREFIX_BYTES || bytes.get(bytes.position()) != NUMBER)
+                ? 0
+                : bytes.getInt(bytes.position() + 1);
+    }
+
+    private static ByteBuffer afterNumber(ByteBuffer bytes) {
+        return bytes.slice(bytes.position() + PREFIX_BYTES, bytes.remaining() - PREFIX_BYTES);
+    }
+
+    /** A payload behind the number of its schema. */
+    public static byte[] prefixed(int number, byte[] payload) {
+        return ByteBuffer.allocate(PREFIX_BYTES + payload.length)
+                .put(NUMBER)
+                .putInt(number)
+                .put(payload)
+                .array();
+    }
+
+    /** The number or the GUID. */
+    public String schemaId() {
+        return guid == null ? Integer.toString(number) : guid.toString();
+    }
+
+    /** True if these bytes of an array begin with this envelope's number. */
+    public boolean isPrefixOf(byte[] bytes, int position, int size) {
+        return guid == null
+                && size >= PREFIX_BYTES
+                && bytes[position] == NUMBER
+                && (int) BIG_ENDIAN_INT.get(bytes, position + 1) == number;
+    }
+
+    public boolean hasIdOf(SchemaEnvelope other) {
+        return number == other.number && Objects.equals(guid, other.guid);
     }
 }

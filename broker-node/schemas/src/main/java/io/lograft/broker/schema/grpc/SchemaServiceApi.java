@@ -10,6 +10,7 @@ import io.lograft.broker.schema.registry.SchemaDeletion;
 import io.lograft.broker.schema.registry.SchemaSearch.Sight;
 import io.lograft.broker.schema.registry.SubjectName;
 import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.broker.schema.service.RecordGuards;
 import io.lograft.broker.schema.service.RegistryChanges;
 import io.lograft.broker.schema.service.RegistryReads;
 import io.lograft.broker.schema.store.BlockingCalls;
@@ -44,11 +45,13 @@ import java.util.function.Function;
 public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplBase {
     private final RegistryReads reads;
     private final RegistryChanges changes;
+    private final RecordGuards guards;
     private final BlockingCalls calls;
 
-    public SchemaServiceApi(RegistryReads reads, RegistryChanges changes, BlockingCalls calls) {
+    public SchemaServiceApi(RegistryReads reads, RegistryChanges changes, RecordGuards guards, BlockingCalls calls) {
         this.reads = reads;
         this.changes = changes;
+        this.guards = guards;
         this.calls = calls;
     }
 
@@ -111,7 +114,10 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     public void checkSchema(CheckSchemaRequest request, StreamObserver<CheckSchemaResponse> client) {
         VersionName against = new VersionName(SubjectName.parse(request.getSubject()), request.getVersion());
         serve(client, caller -> {
-            Verdict verdict = reads.check(caller, against, WireSchemas.definition(request.getContent()));
+            SchemaDefinition definition = WireSchemas.definition(request.getContent());
+            Verdict verdict = request.getTopic().isEmpty()
+                    ? reads.check(caller, against, definition)
+                    : guards.checkAgainstTopic(caller, against.subject(), definition, request.getTopic());
             return CheckSchemaResponse.newBuilder()
                     .addAllReasons(verdict.refusals())
                     .addAllWarnings(verdict.warnings())
@@ -146,7 +152,10 @@ public final class SchemaServiceApi extends SchemaServiceGrpc.SchemaServiceImplB
     @Override
     public void deleteSchema(DeleteSchemaRequest request, StreamObserver<DeleteSchemaResponse> client) {
         SchemaDeletion deletion = new SchemaDeletion(
-                SubjectName.parse(request.getSubject()), request.getVersion(), request.getPermanent());
+                SubjectName.parse(request.getSubject()),
+                request.getVersion(),
+                request.getPermanent(),
+                request.getForce());
         serve(
                 client,
                 caller -> DeleteSchemaResponse.newBuilder()

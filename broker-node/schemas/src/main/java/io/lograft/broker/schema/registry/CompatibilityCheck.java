@@ -1,10 +1,12 @@
 package io.lograft.broker.schema.registry;
 
+import io.lograft.broker.schema.format.CompatibilityPolicy;
 import io.lograft.broker.schema.format.ParsedSchema;
 import io.lograft.broker.schema.format.Verdict;
 import io.lograft.broker.schema.registry.RegistryRecord.Version;
 import io.lograft.model.SchemaDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Compares a new schema with versions of a subject, as that subject's settings demand. */
@@ -21,6 +23,16 @@ public record CompatibilityCheck(RegistryImage image, SubjectName subject, Parse
     public Verdict against(List<Version> versions, SchemaDefinition asked) {
         SchemaDefinition definition = SchemaSearch.normalized(image, subject.context(), asked);
         return compare(ParsedSchemas.strictly(image, subject.context(), definition), versions);
+    }
+
+    /** Whether the schema reads the records of each of these, whatever the level. The keys name them in messages. */
+    public Verdict reading(Map<String, RegistryRecord.Schema> written, SchemaDefinition asked) {
+        ParsedSchema candidate = ParsedSchemas.strictly(
+                image, subject.context(), SchemaSearch.normalized(image, subject.context(), asked));
+        CompatibilityPolicy policy = SubjectSettings.of(image, subject).policy();
+        return written.entrySet().stream()
+                .map(one -> Verdict.backward(candidate, parsed.of(image, one.getValue()), one.getKey(), policy))
+                .reduce(Verdict.COMPATIBLE, Verdict::and);
     }
 
     Verdict ofNew(SchemaDefinition definition, ParsedSchema candidate) {

@@ -12,9 +12,14 @@ import java.util.stream.Collectors;
  * Deletes a subject or one of its versions: softly first, and then permanently.
  *
  * @param version {@link #WHOLE_SUBJECT}, a number, or {@link SchemaVersion#LATEST}
+ * @param isForced even if retained records may use the schema
  */
-public record SchemaDeletion(SubjectName subject, int version, boolean isPermanent) {
+public record SchemaDeletion(SubjectName subject, int version, boolean isPermanent, boolean isForced) {
     public static final int WHOLE_SUBJECT = 0;
+
+    public SchemaDeletion(SubjectName subject, int version, boolean isPermanent) {
+        this(subject, version, isPermanent, false);
+    }
 
     /** Answers with the numbers of the deleted versions. */
     public RegistryDecision<List<Integer>> decide(RegistryImage image) {

@@ -113,7 +113,8 @@ record SubjectRoutes(RegistryReads reads, RegistryChanges changes) {
     }
 
     private List<Integer> delete(RestCall call, int version) {
-        return changes.delete(call.caller(), new SchemaDeletion(call.subject(), version, call.is("permanent")));
+        return changes.delete(
+                call.caller(), new SchemaDeletion(call.subject(), version, call.is("permanent"), call.is("force")));
     }
 
     private JsonObject check(RestCall call, VersionName against) {

@@ -36,14 +36,16 @@ public final class RegistryChanges {
 
     private final SchemaStore store;
     private final SchemaWork work;
+    private final RecordGuards guards;
     private final Supplier<Optional<String>> idBan;
     private final LongAdder changeCount = new LongAdder();
     private final LongAdder refusedSchemaCount = new LongAdder();
 
     /** {@code idBan} says why no new id may be given now, if that is so. */
-    public RegistryChanges(SchemaStore store, SchemaWork work, Supplier<Optional<String>> idBan) {
+    public RegistryChanges(SchemaStore store, SchemaWork work, RecordGuards guards, Supplier<Optional<String>> idBan) {
         this.store = store;
         this.work = work;
+        this.guards = guards;
         this.idBan = idBan;
     }
 
@@ -99,9 +101,10 @@ public final class RegistryChanges {
         new SubjectRights(caller).demand(Operation.DELETE, deletion.subject());
         return change(
                 caller,
-                deletion::decide,
+                (deletion.isPermanent() && !deletion.isForced()) ? guards.guarded(caller, deletion) : deletion::decide,
                 numbers -> "deleted the versions " + numbers + " of "
-                        + deletion.subject().title() + (deletion.isPermanent() ? " permanently" : " softly"));
+                        + deletion.subject().title() + (deletion.isPermanent() ? " permanently" : " softly")
+                        + (deletion.isForced() ? ", by force" : ""));
     }
 
     /** Returns the former settings. */

@@ -37,7 +37,7 @@ final class Schemas {
     }
 
     static SchemaEnvelope envelope(byte[] payload) {
-        return new SchemaEnvelope("1", "/schemas/ids/1", null, ByteBuffer.wrap(payload));
+        return new SchemaEnvelope(1, null, null, ByteBuffer.wrap(payload));
     }
 
     static SchemaEnvelope envelope(String hex) {

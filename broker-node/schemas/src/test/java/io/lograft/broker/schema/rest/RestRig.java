@@ -14,7 +14,10 @@ import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.http.UnreadResponses;
 import io.lograft.broker.http.WebRequest;
 import io.lograft.broker.http.WebResponse;
+import io.lograft.broker.schema.records.ModelRecords;
+import io.lograft.broker.schema.records.RetainedSchemas;
 import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.service.RecordGuards;
 import io.lograft.broker.schema.service.RegistryChanges;
 import io.lograft.broker.schema.service.RegistryReads;
 import io.lograft.broker.schema.service.SchemaWork;
@@ -33,7 +36,9 @@ import java.util.stream.Stream;
 public final class RestRig {
     public final ModelSchemaLog log;
     public final SchemaStore store;
-    final TestAccess access;
+    public final ModelRecords records = new ModelRecords();
+    public final RecordGuards guards;
+    public final TestAccess access;
     private final RestFront front;
     private String user = "admin";
 
@@ -62,15 +67,16 @@ public final class RestRig {
         this(new ModelSchemaLog(), SecurityMode.OPEN);
     }
 
-    RestRig(ModelSchemaLog log, SecurityMode mode) {
+    public RestRig(ModelSchemaLog log, SecurityMode mode) {
         this.log = log;
         access = new TestAccess(mode);
         access.put();
         store = new SchemaStore(log, log);
         SchemaWork work = new SchemaWork(new ParsedSchemas(), Runnable::run);
+        guards = new RecordGuards(store, work, new RetainedSchemas(records, log));
         front = new RestFront(
                 new RegistryReads(store, work),
-                new RegistryChanges(store, work, Optional::empty),
+                new RegistryChanges(store, work, guards, Optional::empty),
                 request -> {
                     if (user.isEmpty()) {
                         throw RefusedException.unauthenticated("sign in");
@@ -83,7 +89,7 @@ public final class RestRig {
     }
 
     /** The empty name is refused at the sign-in. */
-    RestRig as(String name) {
+    public RestRig as(String name) {
         user = name;
         return this;
     }

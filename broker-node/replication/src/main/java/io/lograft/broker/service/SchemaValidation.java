@@ -1,0 +1,20 @@
+package io.lograft.broker.service;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.validation.SchemaFaults;
+import io.lograft.broker.validation.SchemaRules;
+import io.lograft.record.RecordBatch;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What {@link ProduceIntake} needs of the schema registry. Safe for use by several threads, and never blocks. */
+public interface SchemaValidation {
+    /** Checks the records of a sound batch by the schemas that this broker has read so far. */
+    SchemaFaults check(String topic, SchemaRules rules, RecordBatch batch);
+
+    /** Completes once this broker has every schema that was registered before the call. Fails if that takes long. */
+    CompletableFuture<Void> catchUp();
+
+    /** Counts the faults of a batch that is refused or, if the rules are not enforced, written. */
+    void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaFaults faults);
+}

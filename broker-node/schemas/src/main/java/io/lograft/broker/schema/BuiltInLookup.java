@@ -1,0 +1,44 @@
+package io.lograft.broker.schema;
+
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.client.LograftException;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.SchemaVersion;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Gets schemas from the cluster's own registry, with the rights of the client's user. */
+record BuiltInLookup(SchemaAdmin schemas) implements SchemaLookup {
+    @Override
+    public Optional<Found> byId(SchemaEnvelope envelope, String subject) throws IOException {
+        // A binary key may seem to name the schema of a stranger, and must not end the decoding of values.
+        return find(
+                () -> envelope.guid() == null
+                        ? schemas.byId(envelope.number(), subject)
+                        : schemas.byGuid(envelope.schemaId()),
+                subject.endsWith(RecordPart.KEY.subject("")));
+    }
+
+    @Override
+    public Optional<Found> byVersion(String subject, int version) throws IOException {
+        return find(() -> schemas.version(subject, version), false);
+    }
+
+    private static Optional<Found> find(Supplier<SchemaVersion> call, boolean isOfKey) throws IOException {
+        try {
+            SchemaVersion found = call.get();
+            return Optional.of(Found.under(found.subject(), found.definition()));
+        } catch (LograftException refused) {
+            if (refused.code() == ErrorCode.UNKNOWN_SCHEMA) {
+                return Optional.empty();
+            }
+            throw (isOfKey && refused.code().isDenial())
+                    ? new DecodeException(refused.reason())
+                    : new IOException("the cluster's schema registry cannot be used: " + refused.reason(), refused);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.lograft.broker.schema;
+
+import io.lograft.broker.schema.format.DecodeException;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.model.SchemaVersion;
+import java.io.IOException;
+
+/** Turns JSON into a key or a value as Confluent's serializers write it. The inverse of {@link RecordDecoder}. Immutable. */
+public final class RecordEncoder {
+    private final int id;
+    private final ParsedSchema schema;
+    private final String typeName;
+
+    private RecordEncoder(int id, ParsedSchema schema, String typeName) {
+        this.id = id;
+        this.schema = schema;
+        this.typeName = typeName;
+    }
+
+    /**
+     * Fetches what a version of the cluster's registry refers to.
+     *
+     * @param typeName the full name of a Protobuf message; empty for the first
+     */
+    public static RecordEncoder of(SchemaAdmin schemas, SchemaVersion version, String typeName) throws IOException {
+        return new RecordEncoder(
+                version.id(),
+                new SchemaLoader(new BuiltInLookup(schemas), System::nanoTime).forEncoding(version),
+                typeName);
+    }
+
+    /** Throws, with the field and the reason, if the JSON does not fit the schema. */
+    public byte[] encode(String json) throws IOException {
+        try {
+            return SchemaEnvelope.prefixed(id, schema.payloadOf(json, typeName));
+        } catch (IOException misfit) {
+            throw new DecodeException("does not fit schema " + id + ": " + misfit.getMessage());
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.lograft.broker.schema.records;
+
+import io.lograft.broker.invariant.Check;
+import io.lograft.broker.schema.format.ParsedSchema;
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryRecord.Schema;
+import io.lograft.broker.schema.registry.RegistryRecord.Version;
+import io.lograft.broker.schema.registry.SchemaId;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.broker.validation.SchemaFaults;
+import io.lograft.broker.validation.SchemaRules;
+import io.lograft.record.DecodedRecord;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
+import io.lograft.record.RecordFault;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks the records of one batch by one image of the registry. Pure. */
+final class BatchSchemas {
+    private final RegistryImage image;
+    private final ParsedSchemas parsed;
+    private final String topic;
+    private final PartCheck keys;
+    private final PartCheck values;
+    private boolean mayBeOutdated;
+
+    BatchSchemas(RegistryImage image, ParsedSchemas parsed, String topic, SchemaRules rules) {
+        this.image = image;
+        this.parsed = parsed;
+        this.topic = topic;
+        this.keys = new PartCheck(RecordPart.KEY, rules.key());
+        this.values = new PartCheck(RecordPart.VALUE, rules.value());
+    }
+
+    SchemaFaults check(RecordBatch batch) {
+        List<RecordFault> named = new ArrayList<>();
+        int count = 0;
+        RecordCursor cursor = batch.records();
+        for (int index = 0; cursor.advance(); index++) {
+            DecodedRecord record = cursor.record();
+            Optional<String> fault = keys.fault(record);
+            fault = fault.isPresent() ? fault : values.fault(record);
+            if (fault.isPresent() && ++count <= RecordFault.NAMED_MAX) {
+                named.add(new RecordFault(index, fault.get()));
+            }
+        }
+        Check.that(cursor.fault().isEmpty(), "a batch that has passed its checks cannot be read");
+        return new SchemaFaults(named, count, mayBeOutdated);
+    }
+
+    /** Checks the keys or the values. */
+    private final class PartCheck {
+        private final RecordPart part;
+        private final SchemaRules.Part rules;
+
+        /** The records of a batch mostly have one schema. These are about that of the last record that passed. */
+        private SchemaEnvelope lastEnvelope;
+
+        private String lastSubject;
+        private Version lastVersion;
+        private final Map<SchemaId, ParsedSchema> inUse = new HashMap<>();
+
+        PartCheck(RecordPart part, SchemaRules.Part rules) {
+            this.part = part;
+            this.rules = rules;
+        }
+
+        Optional<String> fault(DecodedRecord record) {
+            int size = part == RecordPart.KEY ? record.keySizeBytes() : record.valueSizeBytes();
+            if (rules.depth() == SchemaRules.Depth.NONE || size < 0 || repeatsLastId(record, size)) {
+                return Optional.empty();
+            }
+            ByteBuffer bytes = part == RecordPart.KEY ? record.keyBuffer() : record.valueBuffer();
+            Optional<SchemaEnvelope> envelope = SchemaEnvelope.of(part, bytes, record.headers());
+            if (envelope.isEmpty()) {
+                return because("names no schema; write it with a serializer that uses the schema registry");
+            }
+            try {
+                return fault(envelope.get());
+            } catch (IOException | RegistryException misfit) {
+                return because("does not fit schema " + envelope.get().schemaId()
+                        + (lastVersion == null ? "" : " (" + lastVersion.name() + ")") + ": " + misfit.getMessage());
+            }
+        }
+
+        /** The usual case of a check by id, decided without making an object. */
+        private boolean repeatsLastId(DecodedRecord record, int size) {
+            return lastVersion != null
+                    && rules.depth() == SchemaRules.Depth.ID
+                    && rules.naming() == SchemaRules.Naming.TOPIC
+                    && record.headerCount() == 0
+                    && lastEnvelope.isPrefixOf(
+                            record.array(),
+                            part == RecordPart.KEY ? record.keyPosition() : record.valuePosition(),
+                            size);
+        }
+
+        private Optional<String> fault(SchemaEnvelope envelope) throws IOException {
+            boolean isAsBefore = lastVersion != null
+                    && envelope.hasIdOf(lastEnvelope)
+                    && (rules.naming() == SchemaRules.Naming.TOPIC
+                            || subject(lastVersion.id(), envelope).equals(lastSubject));
+            if (!isAsBefore) {
+                Optional<String> foreign = findVersion(envelope);
+                if (foreign.isPresent()) {
+                    mayBeOutdated = true;
+                    return foreign;
+                }
+            }
+            if (rules.depth() == SchemaRules.Depth.PAYLOAD) {
+                schema(lastVersion.id()).check(envelope);
+            }
+            return Optional.empty();
+        }
+
+        /** A record names no context, so its subject may be in any. */
+        private Optional<String> findVersion(SchemaEnvelope envelope) throws IOException {
+            lastVersion = null;
+            String problem = "is not in the registry";
+            for (Schema candidate : SchemaIds.candidates(image, envelope.schemaId())) {
+                String subject = subject(candidate.id(), envelope);
+                for (Version use : image.usesOf(candidate.id())) {
+                    if (!use.isDeleted() && isOf(subject, use)) {
+                        lastEnvelope = envelope;
+                        lastSubject = subject;
+                        lastVersion = use;
+                        return Optional.empty();
+                    }
+                }
+                problem = "is no version of subject '" + subject + "', or a deleted one";
+            }
+            return because("names schema " + envelope.schemaId() + ", which " + problem);
+        }
+
+        private boolean isOf(String subject, Version version) {
+            SubjectName owner = version.name().subject();
+            return owner.name().equals(subject)
+                    || owner.equals(SubjectSettings.behindAlias(image, SubjectName.parse(subject)));
+        }
+
+        private String subject(SchemaId id, SchemaEnvelope envelope) throws IOException {
+            return switch (rules.naming()) {
+                case TOPIC -> part.subject(topic);
+                case RECORD -> schema(id).recordName(envelope);
+                case TOPIC_RECORD -> topic + "-" + schema(id).recordName(envelope);
+            };
+        }
+
+        private ParsedSchema schema(SchemaId id) {
+            return inUse.computeIfAbsent(
+                    id, first -> parsed.of(image, image.schema(id).orElseThrow()));
+        }
+
+        private Optional<String> because(String reason) {
+            return Optional.of("its " + part.name().toLowerCase(Locale.ROOT) + " " + reason);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.lograft.broker.schema.records;
+
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.model.TopicPartition;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** The records of the cluster's topics, those in remote storage too. Blocks, and throws {@link LograftException}. */
+public interface StoredRecords {
+    /**
+     * The offsets of a partition.
+     *
+     * @param history changes when an offset may have got another record, as after an unclean election
+     */
+    record Extent(TopicPartition partition, Object history, long startOffset, long endOffset, boolean isCompacted) {
+        /** The end of a partition whose leader does not answer. */
+        public static final long UNKNOWN = Long.MAX_VALUE;
+    }
+
+    /** Takes the records that are read. */
+    interface Sink {
+        void record(TopicPartition partition, long offset, RecordPart part, SchemaEnvelope envelope);
+
+        /** All records below this offset were passed. */
+        void reached(TopicPartition partition, long offset);
+    }
+
+    /** The partitions of those topics, but of no internal one. */
+    List<Extent> extents(Predicate<String> topics);
+
+    /** The deleted topics that can still be restored, and cannot be read. */
+    Set<String> restorableTopics();
+
+    /** Reads from the start of each extent, until all have reached their end or {@code goesOn} is false. */
+    void read(List<Extent> extents, Sink sink, BooleanSupplier goesOn);
+}

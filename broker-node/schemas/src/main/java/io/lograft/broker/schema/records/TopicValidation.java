@@ -1,0 +1,68 @@
+package io.lograft.broker.schema.records;
+
+import io.lograft.broker.access.Caller;
+import io.lograft.broker.concurrent.BoundedTasks;
+import io.lograft.broker.schema.registry.ParsedSchemas;
+import io.lograft.broker.schema.registry.RegistryException;
+import io.lograft.broker.schema.registry.RegistryFault;
+import io.lograft.broker.schema.store.SchemaStore;
+import io.lograft.broker.service.SchemaValidation;
+import io.lograft.broker.validation.SchemaFaults;
+import io.lograft.broker.validation.SchemaRules;
+import io.lograft.record.RecordBatch;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Validates produced records by this broker's copy of the registry. */
+public final class TopicValidation implements SchemaValidation {
+    /** A producer is told to send again after this time, long before its request times out. */
+    private static final long CATCH_UP_MS_MAX = 2_000;
+
+    private final SchemaStore store;
+    private final BoundedTasks reads;
+
+    /** A cache of its own, so that the registry's clients cannot push the schemas of busy topics out. */
+    private final ParsedSchemas parsed = new ParsedSchemas();
+
+    private final Offenders offenders = new Offenders();
+
+    /** {@code reads} has the threads that wait for the registry's log. */
+    public TopicValidation(SchemaStore store, BoundedTasks reads) {
+        this.store = store;
+        this.reads = reads;
+    }
+
+    @Override
+    public SchemaFaults check(String topic, SchemaRules rules, RecordBatch batch) {
+        return new BatchSchemas(store.image(), parsed, topic, rules).check(batch);
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        boolean isTaken = reads.tryExecute(() -> {
+            try {
+                var unused = store.current();
+                done.complete(null);
+            } catch (RegistryException unreadable) {
+                done.completeExceptionally(unreadable);
+            }
+        });
+        if (!isTaken) {
+            done.completeExceptionally(RegistryFault.TIMEOUT.because("too many producers wait for the registry"));
+        }
+        return done.orTimeout(CATCH_UP_MS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void count(String topic, Optional<Caller> sender, SchemaRules rules, SchemaFaults faults) {
+        offenders.count(topic, sender, rules, faults);
+    }
+
+    /** In the text format of Prometheus, for the topics that exist. */
+    public String metrics(Predicate<String> exists) {
+        return offenders.metrics(exists);
+    }
+}

@@ -1,0 +1,66 @@
+package io.lograft.broker.schema.records;
+
+import io.lograft.broker.schema.format.RecordPart;
+import io.lograft.broker.schema.format.SchemaEnvelope;
+import io.lograft.model.TopicPartition;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Topics of one partition in memory, whose records are only the ids in their values. */
+public final class ModelRecords implements StoredRecords {
+    final Map<String, List<Integer>> ids = new TreeMap<>();
+    final Map<String, Integer> starts = new HashMap<>();
+    final Set<String> leaderless = new HashSet<>();
+    final Set<String> restorable = new HashSet<>();
+    boolean isCompacted;
+    int history;
+
+    /** How many records one read passes before its time is up. */
+    int recordsPerRead = Integer.MAX_VALUE;
+
+    int readCount;
+
+    @Override
+    public List<Extent> extents(Predicate<String> topics) {
+        return ids.keySet().stream()
+                .filter(topics)
+                .map(topic -> new Extent(
+                        new TopicPartition(topic, 0),
+                        history,
+                        starts.getOrDefault(topic, 0),
+                        leaderless.contains(topic)
+                                ? Extent.UNKNOWN
+                                : ids.get(topic).size(),
+                        isCompacted))
+                .toList();
+    }
+
+    @Override
+    public Set<String> restorableTopics() {
+        return restorable;
+    }
+
+    @Override
+    public void read(List<Extent> extents, Sink sink, BooleanSupplier goesOn) {
+        for (Extent extent : extents) {
+            long end = Math.min(extent.endOffset(), extent.startOffset() + recordsPerRead);
+            for (int offset = (int) extent.startOffset(); offset < end; offset++) {
+                int id = ids.get(extent.partition().topic()).get(offset);
+                sink.record(
+                        extent.partition(),
+                        offset,
+                        RecordPart.VALUE,
+                        new SchemaEnvelope(id, null, null, ByteBuffer.allocate(0)));
+                readCount++;
+            }
+            sink.reached(extent.partition(), end);
+        }
+    }
+}

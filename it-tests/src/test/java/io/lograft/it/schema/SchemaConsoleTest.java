@@ -1,0 +1,62 @@
+package io.lograft.it.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.ProducerRecord;
+import io.lograft.client.SchemaAdmin;
+import io.lograft.it.ClusterProcesses;
+import io.lograft.it.Operator;
+import io.lograft.it.Shell;
+import io.lograft.model.SchemaDefinition;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Registers schemas for src/test/console/schemas.test.js, and runs that. */
+@Tag("console")
+@Tag("chromium")
+class SchemaConsoleTest {
+    private static final String ORDER =
+            "{\"fields\":[{\"name\":\"amount\",\"type\":\"%s\"}],\"doc\":\"%s\",\"type\":\"record\",\"name\":\"Order\"}";
+
+    @RegisterExtension
+    final ClusterProcesses brokers = new ClusterProcesses(1);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void subjectsAndTheirChangesAreShownInChromium() throws Exception {
+        Shell node = Shell.asBuilt().in(Shell.ROOT.resolve("it-tests/src/test/console"));
+        node.run(Operator.WAIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
+                .orFail();
+        brokers.start(directory);
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            SchemaAdmin schemas = cluster.admin().schemas();
+            Stream.of(
+                            ORDER.formatted("int", "first"),
+                            ORDER.formatted("int", "second"),
+                            ORDER.formatted("long", "third"))
+                    .forEach(text -> schemas.register("orders-value", SchemaDefinition.of("AVRO", text)));
+            schemas.register(
+                    "<img src=x onerror=alert(1)><script>alert(2)</script>",
+                    SchemaDefinition.of("PROTOBUF", "message A {} // <script>alert(3)</script>"));
+            new Operator(brokers).runs("topic create orders");
+            cluster.producer()
+                    .send(ProducerRecord.of("orders", HexFormat.of().parseHex("00000000012a")))
+                    .join();
+        }
+
+        assertThat(node.with("CONSOLE", "http://" + brokers.httpAddress(1))
+                        .run(Duration.ofMinutes(10), "node", "--test-reporter=tap", "schemas.test.js")
+                        .orFail())
+                .contains("# fail 0")
+                .doesNotContain("# pass 0");
+    }
+}
