@@ -74,14 +74,16 @@ final class TopicCommand extends NounCommand {
         private boolean isOnlyNew;
 
         @Override
-        protected Result run(CliContext context, Lograft cluster) {
+        protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
             Optional<TopicListing> existing = isOnlyNew ? find(cluster, name) : Optional.empty();
             if (existing.isPresent()) {
                 return Result.of(
                         new TopicJson.Created(TopicJson.Listed.of(existing.get()), false),
                         "topic " + name + " exists already");
             }
-            TopicListing created = cluster.admin().createTopic(newTopic());
+            PatientCreation creation = new PatientCreation(cluster.admin(), newTopic());
+            TopicListing created = creation.create();
+            creation.awaitLeaders(created).ifPresent(doubt -> context.err().println("warning: " + doubt));
             noteSeconds(context, configs);
             return Result.of(
                             new TopicJson.Created(TopicJson.Listed.of(created), true),

@@ -1,5 +1,6 @@
 package io.lograft.broker.concurrent;
 
+import io.lograft.broker.invariant.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +35,12 @@ public final class EventLoop implements Executor, AutoCloseable {
     private ArrayDeque<Runnable> taken = new ArrayDeque<>();
 
     private long timerCount;
+    /** Null unless {@link #whileBusy} has named one. */
+    private Runnable urgent;
+
+    private long urgentPeriodMs;
+    /** When the batch began, or the urgent work last ran within it. */
+    private long busySinceMs;
     /** Cancelled timers are swept out at this length of the queue, as clients choose how far off some are due. */
     private int sweepAtCount = SWEEP_COUNT_MIN;
 
@@ -74,9 +81,11 @@ public final class EventLoop implements Executor, AutoCloseable {
             if (!isRest) {
                 taken = mailbox.exchange(taken);
             }
-            long endMs = clock.nowMs() + msMax;
+            busySinceMs = clock.nowMs();
+            long endMs = busySinceMs + msMax;
             for (Runnable task = taken.poll(); task != null; task = clock.nowMs() < endMs ? taken.poll() : null) {
                 task.run();
+                checkIn();
             }
             endBatch();
             return isRest || !taken.isEmpty() ? 0 : waitMs();
@@ -124,6 +133,26 @@ public final class EventLoop implements Executor, AutoCloseable {
         execute(() -> afterBatch.add(work));
     }
 
+    /**
+     * Registers work that cannot wait for the end of a long batch, as timers do. It runs each time a batch has gone on for
+     * another period, between two tasks or at a {@link #checkIn}. So it does not run on a loop that is stuck. Any thread.
+     */
+    public void whileBusy(long periodMs, Runnable work) {
+        execute(() -> {
+            Check.that(urgent == null, name + " has urgent work already");
+            urgentPeriodMs = periodMs;
+            urgent = work;
+        });
+    }
+
+    /** Lets the work of {@link #whileBusy} run now if it is due. A long task calls this between its steps. */
+    public void checkIn() {
+        if (urgent != null && clock.nowMs() - busySinceMs >= urgentPeriodMs) {
+            busySinceMs = clock.nowMs();
+            urgent.run();
+        }
+    }
+
     /** Runs a task once, after at least {@code delayMs}. Any thread. */
     public Timer schedule(long delayMs, Runnable task) {
         Timer timer = new Timer(clock.nowMs() + Math.max(0, delayMs), task);
@@ -163,8 +192,10 @@ public final class EventLoop implements Executor, AutoCloseable {
                 if (isDone()) {
                     return;
                 }
+                busySinceMs = clock.nowMs();
                 for (Runnable task = taken.poll(); task != null; task = taken.poll()) {
                     task.run();
+                    checkIn();
                 }
                 endBatch();
             }

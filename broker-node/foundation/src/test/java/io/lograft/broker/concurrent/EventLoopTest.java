@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class EventLoopTest {
@@ -46,6 +47,42 @@ class EventLoopTest {
             gate.countDown();
         }
         assertThat(done).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void urgentWorkRunsWithinALongBatchAndWithinALongTaskThatChecksIn() {
+        AtomicLong nowMs = new AtomicLong();
+        EventLoop loop = EventLoop.withoutThread(
+                "test",
+                new Clock() {
+                    @Override
+                    public long nowMs() {
+                        return nowMs.get();
+                    }
+
+                    @Override
+                    public long wallMs() {
+                        return nowMs.get();
+                    }
+                },
+                () -> {});
+        List<Long> ranAtMs = new ArrayList<>();
+        loop.whileBusy(500, () -> ranAtMs.add(nowMs.get()));
+        loop.runBatch();
+        nowMs.set(10_000);
+
+        for (int i = 0; i < 3; i++) {
+            loop.execute(() -> nowMs.addAndGet(200));
+        }
+        loop.execute(() -> {
+            for (int i = 0; i < 4; i++) {
+                nowMs.addAndGet(300);
+                loop.checkIn();
+            }
+        });
+        loop.runBatch();
+
+        assertThat(ranAtMs).containsExactly(10_600L, 11_200L, 11_800L);
     }
 
     @Test

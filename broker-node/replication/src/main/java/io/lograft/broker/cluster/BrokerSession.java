@@ -99,7 +99,18 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     /** Begins to look for the controller, and never stops until closed or refused. */
     public void start() {
         loop.scheduleEvery(config.limits().heartbeatMs(), () -> driver.on(new SessionEvent.HeartbeatDue()));
+        loop.whileBusy(config.limits().heartbeatMs(), this::keepAlive);
         post(new SessionEvent.SeekDue(0));
+    }
+
+    /** A broker that works through a large change lives, and so does a controller whose messages wait behind it. */
+    private void keepAlive() {
+        if (controller != null) {
+            executeOnStream(new SessionEffect.SendHeartbeat());
+        }
+        if (stream != null && stream.hasWaiting()) {
+            driver.on(new SessionEvent.Received());
+        }
     }
 
     /**

@@ -11,6 +11,7 @@ import io.lograft.proto.v1.SessionResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.RemoteError;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One gRPC stream to a controller. A few messages are asked for at a time, each after one before it has been handled.
@@ -30,6 +31,7 @@ final class SessionStream implements ClientResponseObserver<SessionRequest, Sess
 
     private final EventLoop loop;
     private final Events events;
+    private final AtomicInteger waitingCount = new AtomicInteger();
     private ClientCallStreamObserver<SessionRequest> call;
 
     private SessionStream(EventLoop loop, Events events) {
@@ -54,6 +56,11 @@ final class SessionStream implements ClientResponseObserver<SessionRequest, Sess
         return call.isReady();
     }
 
+    /** True if messages have arrived that the loop has not come to yet. */
+    boolean hasWaiting() {
+        return waitingCount.get() > 0;
+    }
+
     void send(SessionRequest request) {
         call.onNext(request);
     }
@@ -64,7 +71,9 @@ final class SessionStream implements ClientResponseObserver<SessionRequest, Sess
 
     @Override
     public void onNext(SessionResponse response) {
+        waitingCount.incrementAndGet();
         loop.execute(() -> {
+            waitingCount.decrementAndGet();
             events.received(this, response);
             call.request(1);
         });

@@ -170,6 +170,8 @@ public final class HostedReplicas implements ReplicaKeeper {
     }
 
     void on(TopicPartition name, LifeEvent event) {
+        // One change of the metadata may concern thousands of replicas.
+        loop.checkIn();
         Hosted hosted = lives.computeIfAbsent(name, this::newLife);
         hosted.driver().on(event);
         if (hosted.life().isTroubled()) {

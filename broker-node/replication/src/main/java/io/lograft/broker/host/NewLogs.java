@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * thousands. Owned by: storage thread, which waits for a few logs at a time and does its other tasks in between.
  */
 final class NewLogs {
-    static final int AT_ONCE = 64;
+    /** More would take the disk from the metadata quorum, and the cores from the broker's heartbeats. */
+    static final int THREADS = 8;
+
+    private static final int AT_ONCE = 64;
 
     private record Order(FileWork<PartitionLog> making, Consumer<PartitionLog> made, Consumer<IOException> failed) {}
 

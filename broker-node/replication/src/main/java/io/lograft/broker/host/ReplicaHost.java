@@ -126,7 +126,7 @@ public final class ReplicaHost {
         storage = setup.threads().workers("storage " + directory, 1);
         recoveryThreads = setup.threads().workers("recovery", setup.settings().recoveryThreads());
         purger = new Purger(directory.store(), setup.threads().workers("purge", 1));
-        newLogs = new NewLogs(storage, setup.threads().helpers("new-log", NewLogs.AT_ONCE));
+        newLogs = new NewLogs(storage, setup.threads().helpers("new-log", NewLogs.THREADS));
         copies = new FutureReplicas(directory.store());
         checkpoints = new HostCheckpoints(directory, this::unlessClosed, ports, running);
         journal = new JournalDriver(setup.settings().journal(), ports);
