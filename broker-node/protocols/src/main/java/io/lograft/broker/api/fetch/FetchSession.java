@@ -26,8 +26,10 @@ import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +44,8 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private static final int PARTITION_BYTES_MAX = 8 << 20;
     private static final int POSITIONS_MAX = 100_000;
     private static final long JUDGE_AGAIN_MS = 20;
+    /** Smaller pieces of several partitions share a response. A larger one has a response to itself. */
+    private static final int SHARED_BYTES_MAX = 32 << 10;
     /** The refusals that come with what this broker knows of the leader. */
     private static final Set<ErrorCode> HINTED = Set.of(
             ErrorCode.NOT_LEADER, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
@@ -63,6 +67,11 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final FetchBacklog.Share share;
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
     private final Deque<FetchPositionState> turns = new ArrayDeque<>();
+    /** The memory of the pieces that are not sent yet. gRPC has copied a message by the time it is sent. */
+    private final ReadBuffers.Loan loan;
+
+    private final List<FetchedPartition> unsent = new ArrayList<>();
+    private int unsentBytes;
     private long creditBytes;
     private int partitionBytesMax;
     private boolean isClosed;
@@ -72,6 +81,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         this.loop = loop;
         this.observer = observer;
         this.share = environment.backlog().open();
+        this.loan = environment.buffers().loan();
         observer.disableAutoRequest();
         observer.setOnReadyThreshold(share.unsentBytesMax());
         observer.setOnReadyHandler(this::wake);
@@ -226,9 +236,33 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     }
 
     private void send(FetchedPartition partition) {
-        if (!isClosed) {
-            observer.onNext(FetchResponse.newBuilder().addPartitions(partition).build());
+        add(partition);
+        sendUnsent();
+    }
+
+    private void add(FetchedPartition partition) {
+        int sizeBytes = partition.getSerializedSize();
+        if (sizeBytes >= SHARED_BYTES_MAX) {
+            respond();
         }
+        unsent.add(partition);
+        unsentBytes += sizeBytes;
+        if (unsentBytes >= SHARED_BYTES_MAX) {
+            sendUnsent();
+        }
+    }
+
+    private void sendUnsent() {
+        respond();
+        loan.close();
+    }
+
+    private void respond() {
+        if (!isClosed && !unsent.isEmpty()) {
+            observer.onNext(FetchResponse.newBuilder().addAllPartitions(unsent).build());
+        }
+        unsent.clear();
+        unsentBytes = 0;
     }
 
     /** Pushes until credit, stream or data end. Each partition has its turn, so a busy one does not starve others. */
@@ -241,6 +275,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             turns.addLast(state);
             idle = push(state) || endIfRefused(state) ? 0 : idle + 1;
         }
+        sendUnsent();
         caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
         share.backedUp(!isClosed && !observer.isReady());
         if (isClosed || creditBytes > 0) {
@@ -259,29 +294,26 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         if (!cursor.look()) {
             return false;
         }
-        // gRPC has copied a message by the time it is sent.
-        try (ReadBuffers.Loan loan = environment.buffers().loan()) {
-            int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
-            ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
-            if (batches.sizeBytes() == 0) {
-                return false;
-            }
-            // The client returns credit only for the bytes that it gets.
-            ByteString records = LogBytes.of(batches.aborted().emptiedIn(batches.slices()));
-            creditBytes -= records.size();
-            cursor.countSent(records.size());
-            environment.metrics().fetched(records.size());
-            send(FetchedPartition.newBuilder()
-                    .setTopicId(state.request().getTopicId())
-                    .setPartition(state.id().partition())
-                    .setNumber(state.request().getNumber())
-                    .setHighWatermark(cursor.limit())
-                    .setLogStartOffset(cursor.logStartOffset())
-                    .setLeaderEpoch(cursor.leaderEpoch())
-                    .setRecords(records)
-                    .build());
-            return true;
+        int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
+        ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
+        if (batches.sizeBytes() == 0) {
+            return false;
         }
+        // The client returns credit only for the bytes that it gets.
+        ByteString records = LogBytes.of(batches.aborted().emptiedIn(batches.slices()));
+        creditBytes -= records.size();
+        cursor.countSent(records.size());
+        environment.metrics().fetched(records.size());
+        add(FetchedPartition.newBuilder()
+                .setTopicId(state.request().getTopicId())
+                .setPartition(state.id().partition())
+                .setNumber(state.request().getNumber())
+                .setHighWatermark(cursor.limit())
+                .setLogStartOffset(cursor.logStartOffset())
+                .setLeaderEpoch(cursor.leaderEpoch())
+                .setRecords(records)
+                .build());
+        return true;
     }
 
     private void close() {

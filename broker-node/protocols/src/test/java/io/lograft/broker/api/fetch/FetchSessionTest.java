@@ -36,6 +36,8 @@ final class FetchSessionTest {
             broker.loop(),
             new ReadyClient());
 
+    private int responseCount;
+
     @AfterEach
     void stop() {
         broker.close();
@@ -54,6 +56,16 @@ final class FetchSessionTest {
             assertThat(pushed.getRecords().size()).isEqualTo(2 * FuzzedBroker.batch().length);
             assertThat(pushed.getHighWatermark()).isEqualTo(4);
         });
+    }
+
+    @Test
+    void smallPiecesShareAResponse() {
+        send(assign(FuzzedBroker.LED, 0, 1).setMaxPartitionBytes(1));
+        source.arrive();
+        broker.settle();
+
+        assertThat(received).hasSize(2);
+        assertThat(responseCount).isOne();
     }
 
     @Test
@@ -109,6 +121,7 @@ final class FetchSessionTest {
     private final class ReadyClient extends ServerCallStreamObserver<FetchResponse> {
         @Override
         public void onNext(FetchResponse response) {
+            responseCount++;
             received.addAll(response.getPartitionsList());
         }
 
