@@ -7,11 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the users of PLAIN in a Kafka broker's JAAS file, its {@code server.properties} or its variables. Pure. */
 final class JaasUsers {
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}");
+    /** Bitnami's chart has the second kind in its ConfigMap, the same in every installation. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}|^(\\w+-)?password-placeholder(-[0-9]+)?$");
+
+    private static final Pattern VARIABLE = Pattern.compile("(?m)^[ \\t]*(?:export[ \\t]+)?(KAFKA_\\w+=)(.*)");
 
     private JaasUsers() {}
 
@@ -40,16 +45,23 @@ final class JaasUsers {
         if (isJaasFile) {
             return JaasEntry.parse(text);
         }
-        return SettingsText.properties(text).entrySet().stream()
+        return SettingsText.properties(VARIABLE.matcher(text).replaceAll(JaasUsers::asProperty)).entrySet().stream()
                 .filter(setting -> JaasEntry.isSetting(setting.getKey()))
                 .flatMap(setting -> entriesOf(setting).stream())
                 .toList();
     }
 
+    /** In a variable, a backslash escapes only within double quotes, or at the end of the line. */
+    private static String asProperty(MatchResult variable) {
+        String value = variable.group(2);
+        return Matcher.quoteReplacement(
+                variable.group(1) + (value.startsWith("\"") ? value : value.replaceAll("\\\\(?!$)", "$0$0")));
+    }
+
     private static List<JaasEntry> entriesOf(Map.Entry<String, String> setting) {
         try {
-            // A file of variables may have the whole value in single quotes.
-            return JaasEntry.parse(setting.getValue().strip().replaceFirst("(?s)^'(.*)'$", "$1"));
+            // A file of variables may have the whole value in quotes.
+            return JaasEntry.parse(setting.getValue().strip().replaceFirst("(?s)^(['\"])(.*)\\1$", "$2"));
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(setting.getKey() + ": " + malformed.getMessage(), malformed);
         }
@@ -60,8 +72,9 @@ final class JaasUsers {
             throw new IllegalArgumentException("the name " + user + " contains a colon");
         }
         if (password.isEmpty() || PLACEHOLDER.matcher(password).find()) {
-            throw new IllegalArgumentException("the password of " + user
-                    + " is empty, or has a placeholder like ${NAME}; write the password itself");
+            throw new IllegalArgumentException(
+                    "the password of " + user
+                            + " is empty, or has a placeholder like ${NAME} or password-placeholder-0; write the password itself");
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JaasUsersTest {
     @Test
@@ -33,11 +34,26 @@ class JaasUsersTest {
                         """)).isEqualTo(Map.of("alice", "one", "bob", "two"));
     }
 
+    /** The password has one backslash, which JAAS writes twice. Only double quotes and properties double it again. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "KAFKA_SASL_JAAS_CONFIG=a.PlainLoginModule required user_a=\"x\\\\by\";",
+                "export KAFKA_SASL_JAAS_CONFIG='a.PlainLoginModule required user_a=\"x\\\\by\";'",
+                "export KAFKA_SASL_JAAS_CONFIG=\"a.PlainLoginModule required user_a=\\\"x\\\\\\\\by\\\";\"",
+                "sasl.jaas.config=a.PlainLoginModule required user_a=\"x\\\\\\\\by\";"
+            })
+    void aBackslashMeansWhatItMeansToTheFilesReader(String line) {
+        assertThat(JaasUsers.in(line + "\r\n")).isEqualTo(Map.of("a", "x\\by"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             A { a.ScramLoginModule required username="a" password="s3cret"; };  | only hashes of its SCRAM users
             A { a.PlainLoginModule required user_a="s3cret" };                  | its line 1 is not like
             A { a.PlainLoginModule required user_a="${file:s3cret}"; };         | has a placeholder
+            A { a.PlainLoginModule required user_a="password-placeholder-0"; }; | has a placeholder
+            A { a.PlainLoginModule required user_a="interbroker-password-placeholder"; }; | has a placeholder
             A { a.PlainLoginModule required user_broker-1="s3cret"; };          | is reserved
             A { a.PlainLoginModule required user_a="s3cret"; a.PlainLoginModule required user_a="x"; }; | different passwords
             """)
