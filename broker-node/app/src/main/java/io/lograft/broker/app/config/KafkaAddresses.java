@@ -61,7 +61,7 @@ final class KafkaAddresses {
     /** So many brokers with the same ZooKeeper are looked for on its host. */
     private static final int BROKERS_AT_ZOOKEEPER = 5;
 
-    private static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http", "registry");
+    static final Set<String> OWN_SCHEMES = Set.of("grpc", "raft", "http", "registry");
 
     private final Map<String, String> kafka;
     private final BrokerId self;

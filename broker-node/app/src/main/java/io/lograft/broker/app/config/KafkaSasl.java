@@ -9,6 +9,7 @@ import static io.lograft.metadata.setting.SecuritySettingTable.SECURITY_DIR;
 import static io.lograft.metadata.setting.SecuritySettingTable.SECURITY_MODE;
 import static io.lograft.metadata.setting.SecuritySettingTable.SUPER_USERS;
 import static io.lograft.metadata.setting.SecuritySettingTable.TOKEN_KEYS;
+import static io.lograft.metadata.setting.SecuritySettingTable.TOKEN_USER;
 
 import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.text.JaasEntry;
@@ -31,13 +32,14 @@ import java.util.stream.Stream;
  * Each line for which that would not hold is reported with its cure. Pure, and used once.
  */
 final class KafkaSasl {
-    /** Settings that have the same name here, and that say which user a ticket is. */
-    static final Set<String> KERBEROS_NAMES = Set.of(KERBEROS_SERVICE.key(), KERBEROS_RULES.key());
+    /** Settings that have the same name here, and that say which user a ticket or a token is. */
+    static final Set<String> USER_NAMING = Set.of(KERBEROS_SERVICE.key(), KERBEROS_RULES.key(), TOKEN_USER.key());
 
     private static final String ENABLED = "sasl.enabled.mechanisms";
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String OPEN_WITHOUT_ACL = "allow.everyone.if.no.acl.found";
+    private static final String SESSION_MAX = "connections.max.reauth.ms";
     private static final String ALLOW_ALL = "\"lograft security grant '*' all 'topic:*' --group '*'\"";
 
     /** Kafka's own classes, which do what Lograft does. */
@@ -92,7 +94,8 @@ final class KafkaSasl {
                         SECURITY_MODE,
                         line,
                         open + " admits anonymous clients, and a secure broker admits none; remove it, or set %s to"
-                                + " required (they are refused) or to optional (no ACL is enforced)");
+                                + " required (they are refused) or to optional (every listener admits them, without TLS,"
+                                + " and no ACL is enforced)");
             }
         }
         List<String> withoutTls = forClients(ListenerProtocols.SASL_PLAINTEXT);
@@ -103,10 +106,19 @@ final class KafkaSasl {
             notes.add("clients of SASL_SSL get the certificate in security.dir; to keep the one that they trust, put it"
                     + " there as public.crt and public.key");
         }
+        forClients(ListenerProtocols.SASL_SSL).forEach(this::checkClientCertificates);
         read.addAll(List.of(
                 "security.inter.broker.protocol",
                 "sasl.mechanism.inter.broker.protocol",
                 "sasl.mechanism.controller.protocol"));
+    }
+
+    /** With SASL_SSL, Kafka heeds only the listener's own setting. */
+    private void checkClientCertificates(String listener) {
+        nameAt(listener, "ssl.client.auth")
+                .filter(name -> kafka.get(name).equalsIgnoreCase("required"))
+                .ifPresent(name -> refuse(
+                        line(name), "a password, token or ticket is enough here, without a certificate; leave it out"));
     }
 
     private void mechanisms() {
@@ -117,12 +129,26 @@ final class KafkaSasl {
         if (!withoutTls.isEmpty()) {
             plaintextMechanisms(withoutTls);
         }
-        List<String> withKerberos = all.stream()
-                .filter(listener -> enabledAt(listener).contains(Mechanisms.GSSAPI))
-                .toList();
+        List<String> withKerberos = enabling(Mechanisms.GSSAPI, all);
         if (!withKerberos.isEmpty()) {
             kerberos(withKerberos);
         }
+        List<String> withTokens = enabling(Mechanisms.OAUTHBEARER, all);
+        if (!withTokens.isEmpty()) {
+            agree(TOKEN_USER, withTokens, this::userClaim);
+        }
+    }
+
+    private List<String> enabling(String mechanism, List<String> listeners) {
+        return listeners.stream()
+                .filter(listener -> enabledAt(listener).contains(mechanism))
+                .toList();
+    }
+
+    private Optional<String> userClaim(String listener) {
+        return nameAt(listener, "oauthbearer." + TOKEN_USER.key())
+                .map(this::take)
+                .or(() -> valueAt(listener, TOKEN_USER.key()));
     }
 
     private void checkMechanisms(String listener) {
@@ -176,6 +202,18 @@ final class KafkaSasl {
                         .or(() -> kerberosOption(listener, "serviceName"))
                         .or(() -> kerberosOption(listener, "principal").map(name -> name.replaceFirst("[/@].*", ""))));
         agree(KERBEROS_RULES, listeners, listener -> valueAt(listener, KERBEROS_RULES.key()));
+        listeners.forEach(this::checkSessionLimit);
+    }
+
+    /** By this limit, Kafka ends the connections of a principal that the KDC has disabled. */
+    private void checkSessionLimit(String listener) {
+        nameAt(listener, "gssapi." + SESSION_MAX)
+                .or(() -> nameFor(listener, SESSION_MAX))
+                .filter(name -> !kafka.get(name).equals("0"))
+                .ifPresent(name -> refuse(
+                        line(name),
+                        "a connection outlives its ticket; leave it out, and end a user's connections with"
+                                + " \"lograft security block USER\""));
     }
 
     /** Kafka has these for each listener, and Lograft for the broker. */
@@ -184,7 +222,7 @@ final class KafkaSasl {
                 listeners.stream().map(valueAt).distinct().toList();
         if (values.size() == 1) {
             values.getFirst().ifPresent(value -> settings.put(setting.key(), value));
-        } else if (KERBEROS_NAMES.contains(setting.key())) {
+        } else if (USER_NAMING.contains(setting.key())) {
             refuse(
                     "listener.name.*." + setting.key(),
                     "it differs between " + String.join(" and ", listeners) + "; set only " + setting.key());
@@ -214,9 +252,16 @@ final class KafkaSasl {
                     line(OPEN_WITHOUT_ACL),
                     "what no ACL allows is denied; leave it out, and add ACLs after the start, as by " + ALLOW_ALL);
         }
-        if (kafka.containsKey(SUPER_USERS.key())) {
+        Optional.ofNullable(kafka.get(SUPER_USERS.key())).ifPresent(this::superUsers);
+    }
+
+    private void superUsers(String names) {
+        notes.add("super.users count only over TLS, with a password or a certificate; give the others the role admin");
+        String administrator = SUPER_USERS.defaultText().orElseThrow();
+        if (!List.of(names.split(" *; *")).contains(administrator)) {
             notes.add(
-                    "super.users count only over TLS, with a password or a certificate; give the others the role admin");
+                    "super.users lacks " + administrator + ", so the certificate from \"lograft security init\" cannot"
+                            + " add users and ACLs; add that name");
         }
     }
 
@@ -267,9 +312,12 @@ final class KafkaSasl {
     }
 
     private Optional<String> valueAt(String listener, String setting) {
-        Optional<String> name = nameFor(listener, setting);
-        name.ifPresent(read::add);
-        return name.map(kafka::get);
+        return nameFor(listener, setting).map(this::take);
+    }
+
+    private String take(String name) {
+        read.add(name);
+        return kafka.get(name);
     }
 
     /** The listener's own setting, or else the broker's. */

@@ -124,10 +124,11 @@ public record KafkaServerFile(
                 });
         rest.takeTopicKeys();
         SortedMap<String, String> settings = rest.settings;
-        // The names of tickets may have been read from a listener's own settings, which win over the broker's in Kafka.
+        // The rules for users' names may have been read from a listener's own settings, which win over the broker's in
+        // Kafka.
         sasl.settings()
                 .forEach((key, value) -> settings.merge(
-                        key, value, (given, derived) -> KafkaSasl.KERBEROS_NAMES.contains(key) ? derived : given));
+                        key, value, (given, derived) -> KafkaSasl.USER_NAMING.contains(key) ? derived : given));
         // Kafka has its metadata among the logs, unless told otherwise.
         Optional.ofNullable(settings.get(DIRECTORIES))
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));

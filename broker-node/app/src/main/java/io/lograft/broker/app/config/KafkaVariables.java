@@ -77,9 +77,9 @@ record KafkaVariables(
         }
         boolean setsAddresses = KafkaAddresses.KEYS.stream().noneMatch(own::containsKey)
                 && OF_A_BROKER.stream().anyMatch(kafka::containsKey);
-        // Without these, a listener with Kerberos would give its clients other names than Kafka does.
+        // Without these, a listener with Kerberos or tokens would give its clients other names than Kafka does.
         Set<String> ofListeners =
-                setsAddresses && new ListenerProtocols(kafka).hasSasl() ? KafkaSasl.KERBEROS_NAMES : Set.of();
+                setsAddresses && new ListenerProtocols(kafka).hasSasl() ? KafkaSasl.USER_NAMING : Set.of();
         List<String> ignored = kafka.keySet().stream()
                 .filter(name -> KafkaAddresses.SETTINGS.contains(name)
                         ? !setsAddresses

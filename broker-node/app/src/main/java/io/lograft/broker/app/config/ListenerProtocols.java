@@ -37,12 +37,17 @@ final class ListenerProtocols {
         return words("inter.broker.listener.name", "").contains(listener);
     }
 
-    /** By listener, in their order. An image of Kafka takes its listeners from the advertised ones if it has no others. */
+    /**
+     * By listener, in their order. An image of Kafka takes its listeners from the advertised ones if it has no others.
+     * Without either, a broker has one listener that is named PLAINTEXT.
+     */
     Map<String, String> all() {
         Map<String, String> all = new LinkedHashMap<>();
-        words("listeners", kafka.getOrDefault(NetworkSettingTable.ADVERTISED_LISTENERS.key(), "")).stream()
-                .map(listener -> listener.replaceFirst("://.*", ""))
-                .filter(name -> !name.matches("GRPC|RAFT|HTTP"))
+        String advertised = kafka.getOrDefault(NetworkSettingTable.ADVERTISED_LISTENERS.key(), PLAINTEXT);
+        Stream.of(kafka.getOrDefault("listeners", advertised).split(",", -1))
+                .map(listener -> listener.replaceFirst("://.*", "").strip())
+                .filter(name -> !name.isEmpty() && !KafkaAddresses.OWN_SCHEMES.contains(name))
+                .map(name -> name.toUpperCase(Locale.ROOT))
                 .forEach(name -> all.put(name, of(name)));
         return all;
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** SASL without TLS and Kerberos, from Lograft's own settings and from those of a Kafka broker. */
 final class SaslSettingsTest {
@@ -91,16 +92,61 @@ final class SaslSettingsTest {
             sasl.enabled.mechanisms=GSSAPI              | set sasl.kerberos.keytab
             sasl.enabled.mechanisms=AWS_MSK_IAM         | does not have AWS_MSK_IAM
             listener.name.outside.sasl.enabled.mechanisms=OAUTHBEARER | set sasl.oauthbearer.jwks.endpoint.url
-            listeners=PLAINTEXT://:9091,SASL_PLAINTEXT://:9092 | PLAINTEXT admits anonymous clients
+            listeners=PLAINTEXT://:9091,SASL_PLAINTEXT://:9092 | every listener admits them, without TLS
             authorizer.class.name=org.apache.ranger.Authorizer | there are no plug-ins
             allow.everyone.if.no.acl.found=true         | lograft security grant
             principal.builder.class=com.shop.Names      | there are no plug-ins
             listener.name.outside.plain.sasl.server.callback.handler.class=com.shop.Ldap | there are no plug-ins
+            listener.name.outside.ssl.client.auth=required | a password, token or ticket is enough
             """)
     void aLineThatWouldMeanSomethingElseIsRefusedWithItsCure(String line, String cure) {
         assertThatThrownBy(() -> file(line, SECURE))
                 .hasMessageStartingWith(line + " from ")
                 .hasMessageContaining(cure);
+    }
+
+    /** Either would start an open broker if its protocol were overlooked. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listeners=             | PLAINTEXT:SASL_SSL
+            listeners=HTTP://:9092 | HTTP:SASL_SSL
+            """)
+    void aListenerWithSaslNeedsSecurityWhateverItsName(String listeners, String protocols) {
+        String lines = listeners + "\nlistener.security.protocol.map=" + protocols
+                + "\nauthorizer.class.name=\nsecurity.inter.broker.protocol=";
+        assertThatThrownBy(() -> file(lines, Map.of())).hasMessageContaining("lograft security init");
+    }
+
+    @Test
+    void aLimitOnTheLifeOfATicketsConnectionIsRefused() throws Exception {
+        String limit = "connections.max.reauth.ms=3600000";
+        assertThatThrownBy(() -> file("sasl.enabled.mechanisms=GSSAPI\nsasl.kerberos.keytab=/no\n" + limit, SECURE))
+                .hasMessageStartingWith(limit + " from ")
+                .hasMessageContaining("lograft security block");
+        assertThat(file(limit, SECURE).notes().toString()).contains("connections.max.reauth.ms");
+    }
+
+    @Test
+    void superUsersWithoutTheAdministratorGetANote() throws Exception {
+        assertThat(file("super.users=User:kafka", SECURE).notes().toString()).contains("lacks User:admin");
+        assertThat(file("super.users=User:kafka; User:admin", SECURE).notes().toString())
+                .doesNotContain("lacks User:admin");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KAFKA_", "KAFKA_LISTENER_NAME_OUT_", "KAFKA_LISTENER_NAME_OUT_OAUTHBEARER_"})
+    void aTokenNamesItsUserByTheSameClaimAsInKafka(String prefix) throws Exception {
+        Map<String, String> variables = new HashMap<>(SECURE);
+        variables.put("KAFKA_LISTENERS", "OUT://:9092");
+        variables.put("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "OUT:SASL_SSL");
+        variables.put("KAFKA_AUTHORIZER_CLASS_NAME", "kafka.security.authorizer.AclAuthorizer");
+        variables.put("KAFKA_SASL_ENABLED_MECHANISMS", "OAUTHBEARER");
+        variables.put(prefix + "SASL_OAUTHBEARER_SUB_CLAIM_NAME", "client_id");
+        variables.put("LOGRAFT_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL", "file:/no/keys");
+        variables.put("LOGRAFT_SASL_OAUTHBEARER_EXPECTED_ISSUER", "shop");
+        variables.put("LOGRAFT_SASL_OAUTHBEARER_EXPECTED_AUDIENCE", "kafka");
+        assertThat(ConfigLoader.read(Optional.empty(), variables, List.of()).changes())
+                .containsEntry("sasl.oauthbearer.sub.claim.name", "client_id");
     }
 
     @Test
