@@ -35,12 +35,18 @@ final class HealingChange {
         };
     }
 
-    /** A decommissioned broker that is empty and starts again is an ordinary broker, unless it is to be forgotten. */
+    /**
+     * A decommissioned broker that is empty and starts again is an ordinary broker, unless it is to be forgotten. The
+     * first start after a clean shutdown ends the longer waiting time, so the usual one begins anew.
+     */
     static HealingState afterRestart(ClusterImage image, BrokerImage former) {
         boolean isOver =
                 former.healing().retirement().filter(order -> !order.forgets()).isPresent()
                         && BrokerRemoval.replicasOf(image, former.id()).isEmpty();
-        return isOver ? former.healing().withRetirement(Optional.empty()) : former.healing();
+        HealingState state = former.isStoppedOrderly() && former.epoch() == former.lastUnfencedEpoch()
+                ? former.healing().returned(former.directories().offlineIds())
+                : former.healing();
+        return isOver ? state.withRetirement(Optional.empty()) : state;
     }
 
     private static Decision retire(ClusterImage image, BrokerImage broker, Optional<Retirement> order) {

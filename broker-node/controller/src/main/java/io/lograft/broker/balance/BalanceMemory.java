@@ -30,6 +30,7 @@ final class BalanceMemory {
     private final Map<PartitionId, Long> movedMs = new HashMap<>();
     private final Set<DirectoryId> relieved = new HashSet<>();
     private boolean isEvening;
+    private long outageMs = Long.MIN_VALUE;
 
     /** A broker has been available under one registration since that time, or unavailable. */
     private record Presence(boolean isAvailable, long epoch, long sinceMs) {}
@@ -85,6 +86,15 @@ final class BalanceMemory {
     long unchangedSinceMs(BrokerId broker) {
         Presence presence = presences.get(broker);
         return presence == null ? beganMs : presence.sinceMs();
+    }
+
+    void sawOutage(long nowMs) {
+        outageMs = nowMs;
+    }
+
+    /** When a round last found an {@link Outage}; far in the past if none has. */
+    long outageMs() {
+        return outageMs;
     }
 
     void moved(PartitionId partition, long nowMs) {

@@ -25,7 +25,10 @@ final class Outage {
     }
 
     private static boolean isRackDown(PlannedBroker broker, List<PlannedBroker> down, List<PlannedBroker> expected) {
-        int downCount = Layout.RACKS.count(down, broker);
-        return !broker.rack().isEmpty() && downCount > 1 && downCount == Layout.RACKS.count(expected, broker);
+        return !broker.rack().isEmpty()
+                && Layout.RACKS.count(down, broker) > 1
+                && expected.stream()
+                        .filter(other -> other.rack().equals(broker.rack()))
+                        .allMatch(other -> other.image().fenced());
     }
 }

@@ -31,6 +31,9 @@ final class ReplicaHealing {
 
     static void plan(Layout layout) {
         ReplicaHealing healing = new ReplicaHealing(layout);
+        if (healing.isOutage) {
+            healing.situation.memory().sawOutage(healing.situation.nowMs());
+        }
         layout.partitions().stream()
                 .filter(partition -> !partition.isWhole() || isLeftByRetiring(partition))
                 .sorted(Comparator.comparingInt(
@@ -147,8 +150,14 @@ final class ReplicaHealing {
         if (isOperatorsMove) {
             return Optional.of(new MoveHoldup(need, broker, Obstacle.OPERATORS_MOVE));
         }
-        return isOutage && !partition.topic().isBelowMinimum(partition.image())
-                ? Optional.of(new MoveHoldup(need, broker, Obstacle.OUTAGE))
+        if (partition.topic().isBelowMinimum(partition.image())) {
+            return Optional.empty();
+        }
+        if (isOutage) {
+            return Optional.of(new MoveHoldup(need, broker, Obstacle.OUTAGE));
+        }
+        return situation.nowMs() < situation.recoveringUntilMs()
+                ? Optional.of(new MoveHoldup(need, broker.id(), Obstacle.NOT_DEAD_YET, situation.recoveringUntilMs()))
                 : Optional.empty();
     }
 

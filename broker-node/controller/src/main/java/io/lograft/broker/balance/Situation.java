@@ -24,6 +24,11 @@ record Situation(ClusterImage image, BalanceSettings settings, BalanceMemory mem
         return nowMs < listeningUntilMs();
     }
 
+    /** The brokers of an outage return one after the other, and the first must not make the others count as dead. */
+    long recoveringUntilMs() {
+        return memory.outageMs() + settings.settleMs();
+    }
+
     /** Since when a fenced broker has been down. Only the metadata know whether it was live between two rounds. */
     long downSinceMs(BrokerImage broker) {
         long storedMs = broker.healing().observed().downSinceMs();

@@ -43,6 +43,22 @@ final class BalancerTest {
     }
 
     @Test
+    void aBrokerThatIsStartingAfterALongCleanStopIsNotDead() {
+        SimulatedCluster cluster = new SimulatedCluster("----");
+        cluster.topic(12, 3, GB, 0);
+        cluster.stop(4);
+        cluster.run(50 * MINUTE);
+
+        cluster.register(4);
+        cluster.run(14 * MINUTE);
+        assertThat(cluster.takeMoves()).isEmpty();
+
+        cluster.register(4);
+        cluster.run(2 * MINUTE);
+        assertThat(cluster.takeMoves()).as("starts that keep failing").isNotEmpty();
+    }
+
+    @Test
     void eachFailureOfABrokerGetsTheWholeWaitingTime() {
         SimulatedCluster cluster = new SimulatedCluster("----");
         cluster.topic(12, 3, GB, 0);
@@ -78,6 +94,35 @@ final class BalancerTest {
                 .isNotEmpty()
                 .hasSameElementsAs(refusing);
         assertThat(cluster.image().belowMinimumCount()).isZero();
+    }
+
+    @Test
+    void theBrokersOfALostRackMayReturnOneAfterTheOther() {
+        SimulatedCluster cluster = new SimulatedCluster("aaabbbccc");
+        cluster.topic(18, 3, GB, 0);
+        cluster.kill(7, 8, 9);
+        cluster.run(HOUR);
+
+        cluster.start(7);
+        cluster.run(2 * MINUTE);
+        cluster.start(8);
+        cluster.run(2 * MINUTE);
+        assertThat(cluster.takeMoves()).isEmpty();
+
+        cluster.run(20 * MINUTE);
+        assertThat(cluster.replicaCount(9)).as("on the one that stays away").isZero();
+    }
+
+    @Test
+    void aRackIsLostEvenIfOneOfItsBrokersIsInMaintenance() {
+        SimulatedCluster cluster = new SimulatedCluster("aaabbbccc");
+        cluster.topic(18, 3, GB, 0);
+        cluster.submit(new MetadataCommand.SetMaintenance(id(7), cluster.nowMs() + 4 * HOUR));
+
+        cluster.kill(7, 8, 9);
+        cluster.run(HOUR);
+
+        assertThat(cluster.takeMoves()).isEmpty();
     }
 
     @Test

@@ -107,6 +107,12 @@ final class SimulatedCluster {
     }
 
     void start(int id) {
+        register(id);
+        submit(new MetadataCommand.UnfenceBroker(broker(id).ref(), List.of()));
+    }
+
+    /** The first half of a start. The broker is still fenced. */
+    void register(int id) {
         submit(new MetadataCommand.RegisterBroker(
                 id(id),
                 new UUID(id, image.index()),
@@ -114,7 +120,6 @@ final class SimulatedCluster {
                 new BrokerAddress("host-" + id, 7400, ""),
                 disks(id).ids(),
                 true));
-        submit(new MetadataCommand.UnfenceBroker(broker(id).ref(), List.of()));
     }
 
     void kill(int... ids) {
