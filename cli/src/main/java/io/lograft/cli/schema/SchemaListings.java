@@ -1,7 +1,6 @@
 package io.lograft.cli.schema;
 
 import io.lograft.broker.report.Json;
-import io.lograft.broker.text.TerminalText;
 import io.lograft.cli.CliContext;
 import io.lograft.cli.ClusterVerb;
 import io.lograft.cli.Result;
@@ -109,11 +108,10 @@ final class SchemaListings {
                     definition.text());
             return Result.of(document, out -> {
                 if (!isBare) {
-                    facts(found).forEach(line -> out.println(TerminalText.escapeLine(line)));
+                    facts(found).forEach(out::println);
                     out.println();
                 }
-                out.println(TerminalText.escapeLines(
-                        definition.text().replace("\r\n", "\n").stripTrailing()));
+                out.print(definition.text().replace("\r\n", "\n").stripTrailing() + "\n");
             });
         }
 

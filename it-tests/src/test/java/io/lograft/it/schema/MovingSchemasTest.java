@@ -86,6 +86,8 @@ class MovingSchemasTest {
         assertThat(check.out()).contains("total");
         assertThat(check.err()).contains("INCOMPATIBLE_SCHEMA");
         assertThat(atEast.runs("schema describe --id 2")).contains("imports money.proto from version 1 of money");
+        assertThat(atEast.runs("schema describe money --text"))
+                .isEqualTo("syntax = \"proto3\";\nmessage Money { int64 cents = 1; }\n");
         assertThat(atEast.tries("schema delete money").err()).contains("schema 2 refers to");
         assertThat(atEast.runs("schema config money --compatibility full")).containsPattern("compatibility +FULL +set");
         atEast.runs("schema register :.eu:notes", file("note.json", "{\"type\":\"object\"}"));
