@@ -129,9 +129,12 @@ public final class SchemaSearch {
             throw RegistryFault.INVALID_SCHEMA.because(
                     "a schema may have " + SchemaLimits.REFERENCES_MAX + " references");
         }
-        return SchemaMetadata.normalized(asked.withReferences(asked.references().stream()
-                .map(reference -> numbered(image, context, reference))
-                .toList()));
+        // Tools that put a file into a request keep the byte order mark that some editors write.
+        String text = asked.text().startsWith("\uFEFF") ? asked.text().substring(1) : asked.text();
+        return SchemaMetadata.normalized(asked.withText(text)
+                .withReferences(asked.references().stream()
+                        .map(reference -> numbered(image, context, reference))
+                        .toList()));
     }
 
     private static SchemaReference numbered(RegistryImage image, String context, SchemaReference reference) {

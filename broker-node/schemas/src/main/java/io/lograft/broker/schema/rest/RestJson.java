@@ -39,7 +39,7 @@ public final class RestJson {
         try {
             return JsonParser.parseString(body).getAsJsonObject();
         } catch (JsonParseException | IllegalStateException malformed) {
-            throw RegistryFault.BAD_REQUEST.because("the request's body is not a JSON object");
+            throw RegistryFault.BAD_REQUEST.because("the request's body is not a JSON object in UTF-8");
         }
     }
 

@@ -74,6 +74,21 @@ class RestApiTest {
         assertThat(api.ask(line, Objects.toString(body, "")).errorCode()).isEqualTo(code);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {"AVRO | 'int'", "JSON | {'type':'integer'}", "PROTOBUF | message A { optional int32 a = 1; }"})
+    void theByteOrderMarkOfAFileIsNoPartOfItsSchema(String type, String text) {
+        String more = ",'schemaType':'" + type + "'";
+
+        assertThat(api.register("a", "\uFEFF" + text, more).number("id")).isOne();
+        assertThat(api.ask("GET /schemas/ids/1/schema").quoted()).isEqualTo(text);
+        assertThat(api.ask("POST /subjects/a", RestRig.body("\uFEFF" + text, more))
+                        .number("id"))
+                .isOne();
+    }
+
     @Test
     void aSubjectMayHaveASlashAndAPlus() {
         api.register("google%2Ftype+x.proto", "'int'");
