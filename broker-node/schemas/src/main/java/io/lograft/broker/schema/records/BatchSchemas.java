@@ -131,8 +131,8 @@ final class BatchSchemas {
             String problem = "is not in the registry";
             for (Schema candidate : SchemaIds.candidates(image, envelope.schemaId())) {
                 String subject = subject(candidate.id(), envelope);
-                for (Version use : image.usesOf(candidate.id())) {
-                    if (!use.isDeleted() && isOf(subject, use)) {
+                for (Version use : usesUnder(subject, candidate.id())) {
+                    if (!use.isDeleted()) {
                         lastEnvelope = envelope;
                         lastSubject = subject;
                         lastVersion = use;
@@ -144,10 +144,10 @@ final class BatchSchemas {
             return because("names schema " + envelope.schemaId() + ", which " + problem);
         }
 
-        private boolean isOf(String subject, Version version) {
-            SubjectName owner = version.name().subject();
-            return owner.name().equals(subject)
-                    || owner.equals(SubjectSettings.behindAlias(image, SubjectName.parse(subject)));
+        private List<Version> usesUnder(String subject, SchemaId id) {
+            List<Version> uses = new ArrayList<>(image.usesOf(id, new SubjectName(id.context(), subject)));
+            uses.addAll(image.usesOf(id, SubjectSettings.behindAlias(image, SubjectName.parse(subject))));
+            return uses;
         }
 
         private String subject(SchemaId id, SchemaEnvelope envelope) throws IOException {

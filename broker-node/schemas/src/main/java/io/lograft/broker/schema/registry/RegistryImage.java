@@ -189,6 +189,16 @@ public final class RegistryImage {
         return uses.of(id).stream().map(versions::get).toList();
     }
 
+    /** Those of one subject. It takes no longer if thousands of other subjects have the id too. */
+    public List<Version> usesOf(SchemaId id, SubjectName subject) {
+        return uses
+                .of(id)
+                .subSet(new VersionName(subject, 0), true, new VersionName(subject, Integer.MAX_VALUE), true)
+                .stream()
+                .map(versions::get)
+                .toList();
+    }
+
     /** The schemas that name this version among their references. */
     public SortedSet<SchemaId> referrersOf(VersionName name) {
         return referrers.of(name);

@@ -75,8 +75,8 @@ public final class SchemaSearch {
             return own;
         }
         return image.contexts().stream()
-                .flatMap(context -> image.usesOf(new SchemaId(context, number)).stream())
-                .filter(use -> use.name().subject().name().equals(hint.name()))
+                .flatMap(context ->
+                        image.usesOf(new SchemaId(context, number), new SubjectName(context, hint.name())).stream())
                 .findFirst()
                 .flatMap(use -> image.schema(use.id()))
                 .or(() -> own);
