@@ -74,7 +74,8 @@ public record BalanceStatus(
     }
 
     /** The status of a round. {@code advice} is what the mode heal would make of the same cluster. */
-    static BalanceStatus of(Layout layout, Optional<Layout> advice, List<BrokerId> voters) {
+    static BalanceStatus of(
+            Layout layout, Optional<Layout> advice, List<BrokerId> voters, Optional<String> voterTrouble) {
         BalanceSettings settings = layout.settings();
         Map<PartitionId, Move> moves = new LinkedHashMap<>();
         layout.partitions().stream()
@@ -89,6 +90,7 @@ public record BalanceStatus(
         if (layout.situation().image().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
             notes.add("the cluster can heal once you have run lograft metadata upgrade");
         }
+        voterTrouble.ifPresent(failure -> notes.add("a vote cannot be handed over yet: " + failure));
         return new BalanceStatus(
                 settings,
                 notes,

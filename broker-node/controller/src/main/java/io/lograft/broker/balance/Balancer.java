@@ -24,6 +24,8 @@ public final class Balancer {
 
     private BalanceMemory memory;
     private long lastMs;
+    /** Why the last change of the voters failed; empty if it succeeded. */
+    private Optional<String> voterTrouble = Optional.empty();
 
     /** What to do, in this order, and what to tell operators. */
     public record Round(List<BalanceEffect> effects, BalanceStatus status) {}
@@ -37,6 +39,11 @@ public final class Balancer {
     public void reported(BrokerId broker, BrokerReport report, long nowMs) {
         passTime(nowMs);
         memory.reported(broker, report, nowMs);
+    }
+
+    /** The outcome of {@link BalanceEffect.AddVoter} or {@link BalanceEffect.RemoveVoter}. */
+    public void votersChanged(Optional<String> failure) {
+        voterTrouble = failure;
     }
 
     public Round decide(ClusterImage image, List<BrokerId> voters, BalanceSettings settings, long nowMs) {
@@ -57,7 +64,11 @@ public final class Balancer {
         layout.partitions().stream()
                 .filter(partition -> partition.isMoving() || partition.isChanged())
                 .forEach(partition -> memory.moved(partition.id(), nowMs));
-        return new Round(effects, BalanceStatus.of(layout, advice, voters));
+        boolean changesVoters = effects.stream()
+                .anyMatch(effect ->
+                        effect instanceof BalanceEffect.AddVoter || effect instanceof BalanceEffect.RemoveVoter);
+        voterTrouble = voterTrouble.filter(failure -> changesVoters);
+        return new Round(effects, BalanceStatus.of(layout, advice, voters, voterTrouble));
     }
 
     /** Plans an operator's rebalance. {@link #commands} begins it. */

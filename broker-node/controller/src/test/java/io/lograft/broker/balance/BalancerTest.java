@@ -264,6 +264,24 @@ final class BalancerTest {
     }
 
     @Test
+    void theStatusSaysWhyAVoteIsNotHandedOver() {
+        SimulatedCluster cluster = new SimulatedCluster("----");
+        assertThat(cluster.retire(3, Optional.of(id(4))).isOk()).isTrue();
+        Balancer balancer = new Balancer(0);
+        BalanceSettings settings = new BalanceSettings(Mode.HEAL, 15 * MINUTE, 80, 50_000_000);
+        balancer.votersChanged(Optional.of("broker 4 does not catch up"));
+
+        assertThat(balancer.decide(cluster.image(), ids(1, 2, 3), settings, 0)
+                        .status()
+                        .notes())
+                .contains("a vote cannot be handed over yet: broker 4 does not catch up");
+        assertThat(balancer.decide(cluster.image(), ids(1, 2, 4), settings, 0)
+                        .status()
+                        .notes())
+                .noneMatch(note -> note.contains("vote"));
+    }
+
+    @Test
     void aSuccessorMustBeAnotherLiveBrokerThatDoesNotVote() {
         SimulatedCluster cluster = new SimulatedCluster("-----");
         cluster.kill(5);

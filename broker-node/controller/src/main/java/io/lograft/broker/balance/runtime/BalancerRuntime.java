@@ -222,17 +222,25 @@ public final class BalancerRuntime {
     private void changeVoters(String what, Supplier<CompletableFuture<?>> change) {
         if (!isChangingVoters) {
             isChangingVoters = true;
-            var unused = attempt(what, change.get()).thenRun(() -> loop.execute(() -> isChangingVoters = false));
+            var unused = attempt(what, change.get())
+                    .thenAccept(failure -> loop.execute(() -> {
+                        isChangingVoters = false;
+                        if (balancer != null) {
+                            balancer.votersChanged(failure);
+                        }
+                    }));
         }
     }
 
-    private static CompletableFuture<?> attempt(String what, CompletableFuture<?> outcome) {
+    /** The result is the cause of a failure. */
+    private static CompletableFuture<Optional<String>> attempt(String what, CompletableFuture<?> outcome) {
         LOG.info("{}", what);
         return outcome.handle((done, failure) -> {
             if (failure != null) {
                 LOG.warn("{} failed, and is tried again: {}", what, failure.getMessage());
             }
-            return null;
+            return Optional.ofNullable(failure)
+                    .map(failed -> GrpcErrors.of(failed).message());
         });
     }
 
