@@ -12,6 +12,7 @@
   <description>What clients speak: gRPC, Kafka's protocol and the simple API.</description>
 
   <dependencies>
+    <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-remote-storage</artifactId></dependency>
     <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-mirrors</artifactId></dependency>
     <!-- The messages of Kafka's protocol. -->
@@ -23,7 +24,6 @@
       <id>tests</id>
       <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
       <dependencies>
-        <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-controller</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-foundation</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.lograft</groupId><artifactId>lograft-broker-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
