@@ -9,11 +9,11 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
+import io.lograft.broker.WithoutTests;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @AnalyzeClasses(
         packages = {"io.lograft.cli", "io.lograft.broker.report", "io.lograft.broker.console", "io.lograft.broker.dump"
         },
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = WithoutTests.class)
 final class ResultsArchitectureTest {
     private static final Pattern UNTYPED_MAP = Pattern.compile("Map<java\\.lang\\.String, (java\\.lang\\.Object|\\?)>");
 

@@ -19,7 +19,12 @@ import org.slf4j.LoggerFactory;
 final class ObjectStoresTest {
     @Test
     void aDirectoryNeedsNoClassOfTheAwsSdk() throws Exception {
-        URL[] own = Stream.of(ObjectStores.class, SettingTable.class, BrokerId.class, LoggerFactory.class)
+        URL[] own = Stream.of(
+                        ObjectStores.class,
+                        DirectoryStore.class,
+                        SettingTable.class,
+                        BrokerId.class,
+                        LoggerFactory.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader withoutLibraries = new URLClassLoader(own, ClassLoader.getPlatformClassLoader())) {
