@@ -217,8 +217,9 @@ final class TieringChecker {
 
     private void requireCommitted(PartitionId partition, String key, BiPredicate<PartitionId, SimBatch> isCommitted) {
         List<SimBatch> batches = SimBatch.decode(batchesOf(key));
+        long firstOffset = batches.isEmpty() ? 0 : batches.getFirst().header().baseOffset();
         batches.removeIf(batch -> isFiller(partition, batch));
-        for (SimBatch batch : cluster.compactions().originals(partition, 0, batches)) {
+        for (SimBatch batch : cluster.compactions().originals(partition, firstOffset, batches)) {
             if (!isCommitted.test(partition, batch)) {
                 throw Invariant.ONLY_COMMITTED_UPLOADED.broken(key + " has " + batch + ", which is not committed");
             }
