@@ -28,8 +28,8 @@ export const MENU = {
   Transactions: { transactions },
   Clients: { clients },
   Queues: { queues, queue },
-  Schemas: { subjects, subject },
   Access: { users, acls, quotas },
   Mirrors: { mirrors, mirror },
   Storage: { storage },
+  Schemas: { subjects, subject },
 };
