@@ -21,11 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Old records are deleted, on all brokers, and stay deleted. */
 @Tag("storage")
@@ -34,96 +37,115 @@ class RetentionTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
+    final SharedCluster shared = SharedCluster.forOneClass(3, "log.retention.check.interval.ms=200");
 
-    @TempDir
-    Path directory;
+    private ClusterProcesses brokers;
+    private Lograft cluster;
+    private Admin admin;
 
-    @Test
-    void oldRecordsGoFromAllBrokersAndReadersGoOnBehindThem() throws Exception {
-        brokers.start(directory, "log.retention.check.interval.ms=200");
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            ReplicatedTopics.create(
-                    cluster.admin(),
-                    NewTopic.of("orders").withPartitions(1).withReplication(3).withConfig("segment.bytes", "8192"));
-            produce(cluster, 3_000);
-            assertThat(log(cluster).logStart()).isZero();
-            assertThat(log(cluster).sizeBytes()).isGreaterThan(100_000);
+    @BeforeEach
+    void connect() {
+        brokers = shared.brokers();
+        cluster = Lograft.connect(shared.bootstrap());
+        admin = cluster.admin();
+    }
 
-            // By size, with settings that reach the open logs.
-            cluster.admin().alterTopic("orders", Map.of("retention.bytes", "50000"), List.of());
-            Eventually.holds(
-                    WAIT,
-                    () -> "old segments go: " + log(cluster),
-                    () -> log(cluster).sizeBytes() < 60_000);
-            assertThat(log(cluster).sizeBytes()).isGreaterThanOrEqualTo(50_000);
-            assertThat(log(cluster).logStart()).isBetween(1L, 2_999L);
-
-            // By age, down to the segment that was written to.
-            cluster.admin().alterTopic("orders", Map.of("retention.ms", "500"), List.of("retention.bytes"));
-            Eventually.holds(
-                    WAIT,
-                    () -> "everything goes: " + log(cluster),
-                    () -> log(cluster).logStart() == 3_000);
-            awaitBytesOnDisk(1);
-            cluster.admin().alterTopic("orders", Map.of(), List.of("retention.ms"));
-
-            produce(cluster, 100);
-            assertThat(read(cluster, 7, OffsetReset.EARLIEST)).isEqualTo(offsets(3_000, 3_100));
-            assertThatThrownBy(() -> read(cluster, 7, OffsetReset.ERROR)).hasMessageContaining("OFFSET_OUT_OF_RANGE");
-        }
+    @AfterEach
+    void disconnect() {
+        Optional.ofNullable(cluster).ifPresent(Lograft::close);
     }
 
     @Test
-    void deletedRecordsStayDeletedThroughFailoverAndRestart() throws Exception {
-        brokers.start(directory);
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            Admin admin = cluster.admin();
-            ReplicatedTopics.create(
-                    admin, NewTopic.of("orders").withPartitions(1).withReplication(3));
-            ReplicatedTopics.create(
-                    admin,
-                    NewTopic.of("table").withPartitions(1).withReplication(3).withConfig("cleanup.policy", "compact"));
-            produce(cluster, 1_000);
-            assertThat(admin.deleteRecords(Map.of(ORDERS, 600L))).containsExactly(Map.entry(ORDERS, 600L));
-            assertThat(admin.deleteRecords(Map.of(ORDERS, 10L)))
-                    .as("nothing is left to delete there")
-                    .containsExactly(Map.entry(ORDERS, 600L));
-            assertThatThrownBy(() -> admin.deleteRecords(Map.of(ORDERS, 1_001L)))
-                    .hasMessageContaining("OFFSET_OUT_OF_RANGE")
-                    .hasMessageContaining("600")
-                    .hasMessageContaining("1000");
-            assertThatThrownBy(() -> admin.deleteRecords(Map.of(new TopicPartition("table", 0), 0L)))
-                    .hasMessageContaining("POLICY_VIOLATION");
-            assertThatThrownBy(() -> admin.deleteRecords(Map.of(new TopicPartition("nothing", 0), 0L)))
-                    .hasMessageContaining("UNKNOWN_TOPIC");
+    void aNewLimitOnTheSizeDeletesTheOldestSegments() {
+        writeSmallSegments();
 
-            // Whoever leads next, at once.
-            int leader = admin.describeTopic("orders").partitions().get(0).leader();
-            brokers.kill(List.of(leader));
-            Eventually.holds(
-                    WAIT,
-                    () -> "another leader: " + admin.describeTopic("orders"),
-                    () -> log(cluster).logStart() == 600
-                            && admin.describeTopic("orders").partitions().get(0).leader() != leader);
-            assertThat(read(cluster, 0, OffsetReset.EARLIEST)).isEqualTo(offsets(600, 1_000));
-            brokers.restart(List.of(leader));
+        admin.alterTopic("orders", Map.of("retention.bytes", "50000"), List.of());
 
-            // And after all have died.
-            brokers.kill(brokers.ids());
-            brokers.restart(brokers.ids());
-            Eventually.holds(
-                    WAIT, () -> "the log is led again", () -> log(cluster).highWatermark() == 1_000);
-            assertThat(log(cluster).logStart()).isEqualTo(600);
-
-            assertThat(admin.deleteRecords(Map.of(ORDERS, Admin.UP_TO_HIGH_WATERMARK)))
-                    .containsExactly(Map.entry(ORDERS, 1_000L));
-            produce(cluster, 5);
-            assertThat(read(cluster, 0, OffsetReset.EARLIEST)).isEqualTo(offsets(1_000, 1_005));
-        }
+        Eventually.holds(WAIT, () -> "old segments go: " + log(), () -> log().sizeBytes() < 60_000);
+        assertThat(log().sizeBytes()).isGreaterThanOrEqualTo(50_000);
+        assertThat(log().logStart()).isBetween(1L, 2_999L);
     }
 
-    private static void produce(Lograft cluster, int count) {
+    @Test
+    void aNewLimitOnTheAgeEmptiesAllReplicasAndReadersContinueAtTheNewStart() {
+        writeSmallSegments();
+
+        admin.alterTopic("orders", Map.of("retention.ms", "500"), List.of());
+
+        Eventually.holds(WAIT, () -> "everything goes: " + log(), () -> log().logStart() == 3_000);
+        awaitBytesOnDisk(1);
+        admin.alterTopic("orders", Map.of(), List.of("retention.ms"));
+        produce(100);
+        assertThat(read(7, OffsetReset.EARLIEST)).isEqualTo(offsets(3_000, 3_100));
+        assertThatThrownBy(() -> read(7, OffsetReset.ERROR)).hasMessageContaining("OFFSET_OUT_OF_RANGE");
+    }
+
+    @Test
+    void aDeletionNeitherLowersTheStartNorPassesTheEnd() {
+        writeThousandAndDelete600();
+
+        assertThat(admin.deleteRecords(Map.of(ORDERS, 10L)))
+                .as("nothing is left to delete there")
+                .containsExactly(Map.entry(ORDERS, 600L));
+        assertThatThrownBy(() -> admin.deleteRecords(Map.of(ORDERS, 1_001L)))
+                .hasMessageContaining("OFFSET_OUT_OF_RANGE")
+                .hasMessageContaining("600")
+                .hasMessageContaining("1000");
+    }
+
+    @Test
+    void aDeletionIsRefusedForACompactedOrUnknownTopic() {
+        ReplicatedTopics.create(admin, replicated("table").withConfig("cleanup.policy", "compact"));
+
+        assertThatThrownBy(() -> admin.deleteRecords(Map.of(new TopicPartition("table", 0), 0L)))
+                .hasMessageContaining("POLICY_VIOLATION");
+        assertThatThrownBy(() -> admin.deleteRecords(Map.of(new TopicPartition("nothing", 0), 0L)))
+                .hasMessageContaining("UNKNOWN_TOPIC");
+    }
+
+    @Test
+    void deletedRecordsStayDeletedThroughFailoverAndRestart() {
+        writeThousandAndDelete600();
+
+        int leader = admin.describeTopic("orders").partitions().get(0).leader();
+        brokers.kill(List.of(leader));
+        Eventually.holds(
+                WAIT,
+                () -> "another leader: " + admin.describeTopic("orders"),
+                () -> log().logStart() == 600
+                        && admin.describeTopic("orders").partitions().get(0).leader() != leader);
+        assertThat(read(0, OffsetReset.EARLIEST)).isEqualTo(offsets(600, 1_000));
+        brokers.restart(List.of(leader));
+
+        brokers.kill(brokers.ids());
+        brokers.restart(brokers.ids());
+        Eventually.holds(WAIT, () -> "the log is led again", () -> log().highWatermark() == 1_000);
+        assertThat(log().logStart()).isEqualTo(600);
+
+        assertThat(admin.deleteRecords(Map.of(ORDERS, Admin.UP_TO_HIGH_WATERMARK)))
+                .containsExactly(Map.entry(ORDERS, 1_000L));
+        produce(5);
+        assertThat(read(0, OffsetReset.EARLIEST)).isEqualTo(offsets(1_000, 1_005));
+    }
+
+    private void writeSmallSegments() {
+        ReplicatedTopics.create(admin, replicated("orders").withConfig("segment.bytes", "8192"));
+        produce(3_000);
+        assertThat(log().logStart()).isZero();
+        assertThat(log().sizeBytes()).isGreaterThan(100_000);
+    }
+
+    private void writeThousandAndDelete600() {
+        ReplicatedTopics.create(admin, replicated("orders"));
+        produce(1_000);
+        assertThat(admin.deleteRecords(Map.of(ORDERS, 600L))).containsExactly(Map.entry(ORDERS, 600L));
+    }
+
+    private static NewTopic replicated(String name) {
+        return NewTopic.of(name).withPartitions(1).withReplication(3);
+    }
+
+    private void produce(int count) {
         try (Producer producer = cluster.producer()) {
             for (int i = 0; i < count; i++) {
                 producer.send(ProducerRecord.of("orders", "a record with some text in it, number " + i));
@@ -134,13 +156,13 @@ class RetentionTest {
         }
     }
 
-    private static TopicDescription.Log log(Lograft cluster) {
-        return cluster.admin().describeTopic("orders").partitions().get(0).log().orElseThrow();
+    private TopicDescription.Log log() {
+        return admin.describeTopic("orders").partitions().get(0).log().orElseThrow();
     }
 
     /** Reads from there to the end; the offsets of what there is. */
-    private static List<Long> read(Lograft cluster, long offset, OffsetReset reset) {
-        long end = log(cluster).highWatermark();
+    private List<Long> read(long offset, OffsetReset reset) {
+        long end = log().highWatermark();
         List<Long> found = new ArrayList<>();
         try (Consumer consumer =
                 cluster.consumer(ConsumerOptions.builder().offsetReset(reset).build())) {
@@ -157,7 +179,7 @@ class RetentionTest {
     }
 
     private static List<Long> offsets(long from, long to) {
-        return java.util.stream.LongStream.range(from, to).boxed().toList();
+        return LongStream.range(from, to).boxed().toList();
     }
 
     /** Returns once no broker has so many bytes of the partition. */

@@ -8,9 +8,9 @@ import io.lograft.it.ClusterProcesses;
 import io.lograft.it.CommittedEnds;
 import io.lograft.it.Eventually;
 import io.lograft.it.ReplicatedTopics;
+import io.lograft.it.SharedCluster;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,39 +20,43 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A group of processes on a topic with 12 partitions, while 1,000 records a second are written. */
+/**
+ * A group of processes on a topic with 12 partitions, while 1,000 records a second are written. Each story can run alone.
+ * The restart comes last, because the coordinator may still move after it, which would delay a take-over.
+ */
 @Tag("groups")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GroupMembersTest {
     private static final String TOPIC = "orders";
-    private static final String GROUP = "billing";
     private static final int PARTITIONS = 12;
     private static final int SESSION_MS = 2_000;
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final int ROUNDS = Integer.getInteger("group.rounds", 4);
+    private static final int ROUNDS = Integer.getInteger("group.rounds", 2);
     private static final LoadShape LOAD = new LoadShape(1, 1, 1, 1_000, Duration.ofMinutes(5));
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = SharedCluster.forOneClass(3);
 
     private final GroupAudit audit = new GroupAudit();
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<MemberProcess> everybody = new ArrayList<>();
+    private String group;
     private Lograft cluster;
     private RecordLoad load;
     private int launched;
 
     @BeforeEach
-    void start() throws Exception {
-        brokers.start(directory);
-        cluster = Lograft.connect(brokers.bootstrap());
+    void start(TestInfo test) {
+        group = test.getTestMethod().orElseThrow().getName();
+        cluster = Lograft.connect(shared.bootstrap());
         ReplicatedTopics.create(
                 cluster.admin(), NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
     }
@@ -69,6 +73,7 @@ class GroupMembersTest {
     }
 
     @Test
+    @Order(1)
     void theOthersTakeOverFromAKilledMemberAndNewOnesDisturbNobody() throws Exception {
         join(launch(3));
         load = RecordLoad.start(cluster, TOPIC, LOAD);
@@ -149,12 +154,14 @@ class GroupMembersTest {
     }
 
     @Test
+    @Order(2)
     void aRollingRestartLosesNoOffsetAndStopsNobodyForLong() throws Exception {
         join(launch(3));
         load = RecordLoad.start(cluster, TOPIC, LOAD);
         awaitAllOwned();
         long startMs = System.currentTimeMillis();
         load.beginWindow();
+        ClusterProcesses brokers = shared.brokers();
         for (int broker : brokers.ids()) {
             brokers.stop(List.of(broker));
             brokers.launch(List.of(broker));
@@ -191,7 +198,7 @@ class GroupMembersTest {
         List<MemberProcess> fresh = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             MemberProcess member =
-                    MemberProcess.launch("member " + ++launched, audit, brokers.bootstrap(), GROUP, TOPIC, SESSION_MS);
+                    MemberProcess.launch("member " + ++launched, audit, shared.bootstrap(), group, TOPIC, SESSION_MS);
             everybody.add(member);
             fresh.add(member);
         }

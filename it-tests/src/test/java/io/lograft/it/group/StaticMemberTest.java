@@ -11,10 +11,9 @@ import io.lograft.client.LograftException;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.SharedCluster;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicPartition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,8 +22,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -38,19 +37,17 @@ class StaticMemberTest {
     private static final int PARTITIONS = 4;
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(1);
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = new SharedCluster(1);
 
     private Lograft cluster;
+    private String story;
     private final Set<String> read = new TreeSet<>();
     private int sent;
 
     @BeforeEach
-    void start() throws Exception {
-        brokers.start(directory);
-        cluster = Lograft.connect(brokers.bootstrap());
+    void start(TestInfo test) {
+        story = test.getTestMethod().orElseThrow().getName();
+        cluster = Lograft.connect(shared.bootstrap());
         cluster.admin().createTopic(NewTopic.of(TOPIC).withPartitions(PARTITIONS));
     }
 
@@ -61,9 +58,10 @@ class StaticMemberTest {
         }
     }
 
+    /** Each case has a group of its own, because a static member stays in its group after it is closed. */
     private Consumer member(GroupProtocol protocol, String instanceId) {
         return cluster.consumer(
-                        "billing-" + protocol,
+                        story + "-" + protocol,
                         ConsumerOptions.builder()
                                 .groupProtocol(protocol)
                                 .groupInstanceId(instanceId)

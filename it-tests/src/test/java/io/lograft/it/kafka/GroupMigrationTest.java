@@ -7,7 +7,7 @@ import io.lograft.client.NewTopic;
 import io.lograft.client.group.GroupDescription;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
-import java.nio.file.Path;
+import io.lograft.it.SharedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +26,6 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,21 +36,21 @@ class GroupMigrationTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(1).withKafka();
-
-    @TempDir
-    Path directory;
+    final SharedCluster shared = new SharedCluster(1);
 
     private final List<KafkaConsumer<String, String>> members = new ArrayList<>();
     private final Map<TopicPartition, Object> owners = new HashMap<>();
     private final List<String> faults = new ArrayList<>();
     private final List<Integer> read = new ArrayList<>();
+    private ClusterProcesses brokers;
+    private String groupId;
     private int written;
 
     @ParameterizedTest
     @ValueSource(classes = {RangeAssignor.class, CooperativeStickyAssignor.class})
     void everyRecordIsReadOnceAndNoPartitionHasTwoReaders(Class<?> assignor) throws Exception {
-        brokers.start(directory);
+        brokers = shared.brokers();
+        groupId = "migrating-" + assignor.getSimpleName();
         Map<String, Object> classic =
                 Map.of("partition.assignment.strategy", assignor.getName(), "heartbeat.interval.ms", 200);
         Map<String, Object> consumer = Map.of("group.protocol", "consumer");
@@ -96,7 +95,7 @@ class GroupMigrationTest {
     private void start(Map<String, Object> settings) {
         Map<String, Object> all = new HashMap<>(settings);
         all.putAll(Map.of(
-                "bootstrap.servers", brokers.kafkaBootstrap(), "group.id", "billing", "auto.offset.reset", "earliest"));
+                "bootstrap.servers", brokers.kafkaBootstrap(), "group.id", groupId, "auto.offset.reset", "earliest"));
         KafkaConsumer<String, String> member =
                 new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
         members.add(member);
@@ -132,7 +131,7 @@ class GroupMigrationTest {
             if (read.size() < written) {
                 return false;
             }
-            GroupDescription group = cluster.admin().groups().describe("billing");
+            GroupDescription group = cluster.admin().groups().describe(groupId);
             return group.kind().equals(kind) && group.state().equals("Stable");
         });
     }
