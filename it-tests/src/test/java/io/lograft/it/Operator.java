@@ -1,7 +1,9 @@
 package io.lograft.it;
 
 import io.lograft.cli.Main;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,6 +37,17 @@ public record Operator(ClusterProcesses brokers, String security) {
     /** The output of a command that must succeed. */
     public String runs(String line, String... more) {
         return tries(line, more).orFail();
+    }
+
+    /** The same for a command that reads these lines from its standard input. */
+    public String pipes(String lines, String line) {
+        InputStream real = System.in;
+        System.setIn(new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)));
+        try {
+            return runs(line);
+        } finally {
+            System.setIn(real);
+        }
     }
 
     /** Repeats a command until a regular expression is found in what it says. */
