@@ -6,22 +6,24 @@ import io.lograft.broker.log.LogVerifier;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.client.Consumer;
 import io.lograft.client.ConsumerRecord;
+import io.lograft.client.LeaderElection;
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TopicDescription;
+import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -121,22 +123,26 @@ class CompactedTopicTest {
         }
     }
 
-    private void readFromEachLeader(Lograft cluster) throws IOException {
-        Set<Integer> leaders = new HashSet<>();
-        for (int round = 0; leaders.size() < 3 && round < 8; round++) {
-            int leader = leader(cluster);
-            if (leaders.add(leader)) {
-                assertThat(read(cluster))
-                        .as("what is read from broker %d", leader)
-                        .isEqualTo(table);
-            }
+    private void readFromEachLeader(Lograft cluster) {
+        for (int leader : partition(cluster).replicas()) {
+            elect(cluster, leader);
+            assertThat(read(cluster)).as("what is read from broker %d", leader).isEqualTo(table);
             brokers.kill(List.of(leader));
             Eventually.holds(LONG, "another broker leads", () -> leader(cluster) != leader && leader(cluster) > 0);
             brokers.restart(List.of(leader));
             awaitInSync(cluster);
         }
-        assertThat(leaders).hasSizeGreaterThanOrEqualTo(2);
-        System.out.println("the table of " + table.size() + " keys was read from brokers " + leaders);
+    }
+
+    /** A failover takes the first replica that is in sync, so the third one would never lead by itself. */
+    private static void elect(Lograft cluster, int broker) {
+        List<Integer> replicas = new ArrayList<>(partition(cluster).replicas());
+        Collections.swap(replicas, 0, replicas.indexOf(broker));
+        Eventually.holds(LONG, () -> "broker " + broker + " leads: " + partition(cluster), () -> {
+            cluster.admin().reassignPartitions(Map.of(TABLE, replicas), ReassignmentOptions.unlimited());
+            cluster.admin().electLeaders(TABLE.topic(), List.of(0), LeaderElection.Type.PREFERRED);
+            return leader(cluster) == broker;
+        });
     }
 
     private static Map<String, String> read(Lograft cluster) {
