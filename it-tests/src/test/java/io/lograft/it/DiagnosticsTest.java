@@ -13,27 +13,35 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator finds the client that floods a cluster, and gathers a debug bundle while brokers fail. */
 @Tag("operations")
+@OrderedStories
 class DiagnosticsTest {
     private static final String SECRET = "planted-secret";
 
+    private final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
+    private final Operator operator = new Operator(brokers);
+
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
+    final AfterEachCallback brokersOutput = brokers::showOutputIfFailed;
 
-    @TempDir
-    Path root;
+    private Path root;
+    private Operator admin;
 
-    @Test
-    void theFlooderIsNamedAndABundleSurvivesTheController() throws Exception {
+    @BeforeAll
+    void startWithSecrets(@TempDir Path directory) throws IOException {
+        root = directory;
         Path security = root.resolve("security");
-        Operator operator = new Operator(brokers);
-        Operator admin = new Operator(brokers, security.toString());
+        admin = new Operator(brokers, security.toString());
         admin.runs("security init");
         brokers.start(
                 root,
@@ -43,39 +51,16 @@ class DiagnosticsTest {
                 "sasl.oauthbearer.expected.issuer=https://login.example/?key=" + SECRET);
         Path password = Files.writeString(root.resolve("password"), SECRET);
         admin.runs("security user add shop --password-file " + password);
-
-        findTheFlooder(operator);
-
-        // On a busy machine a part may miss its time limit.
-        Map<String, String> whole = new TreeMap<>();
-        Eventually.holds(Operator.WAIT, () -> "a bundle lacks nothing: " + whole.get("missing.txt"), () -> {
-            whole.clear();
-            whole.putAll(bundle(admin));
-            return !whole.containsKey("missing.txt");
-        });
-        assertThat(whole.keySet()).contains("cluster-health.txt", "topic-describe.txt");
-        for (int id : brokers.ids()) {
-            assertThat(whole.get("broker-" + id + "/log.txt"))
-                    .contains("starts as broker " + id)
-                    .doesNotContain("\"audit\":");
-            assertThat(whole.get("broker-" + id + "/threads.txt")).contains("\"metadata\"");
-            assertThat(whole.get("broker-" + id + "/settings.txt")).contains("login.example/?[hidden]");
-            assertThat(brokers.said(id)).doesNotContain("\"audit\":");
-        }
-        assertThat(brokers.logDirectory(1).resolve("audit.jsonl")).content().contains("\"audit\":");
-        assertThat(String.join("", whole.values()))
-                .doesNotContain(SECRET, "PRIVATE KEY")
-                .containsPattern("lograft_request_seconds_bucket.protocol=.kafka.,request=.Produce.")
-                .containsPattern("lograft_request_seconds_bucket.protocol=.grpc.,request=.PublishOne.")
-                .containsPattern("lograft_client_received_bytes_total.user=.ANONYMOUS.,client_id=.flooder.");
-
-        brokers.kill(List.of(1, 2));
-        Map<String, String> partial = bundle(admin);
-        assertThat(partial.keySet()).contains("broker-3/log.txt").doesNotContain("broker-1/log.txt");
-        assertThat(partial.get("missing.txt")).contains("broker 1: no answer", "broker 2: no answer");
     }
 
-    private void findTheFlooder(Operator operator) {
+    @AfterAll
+    void stop() {
+        brokers.end();
+    }
+
+    @Test
+    @Order(1)
+    void topAndTheListOfClientsNameTheFlooder() {
         try (var _ = FloodingClients.start(brokers);
                 Lograft sdk = Lograft.connect(brokers.bootstrap())) {
             operator.sees("cluster top --once", "[1-9][\\d.]* +\\d+ +1 +invoicing\n");
@@ -94,10 +79,46 @@ class DiagnosticsTest {
         }
     }
 
+    @Test
+    @Order(2)
+    void aBundleHasEachBrokersFilesAndTheFloodersMetricsButNoSecret() {
+        // On a busy machine a part may miss its time limit.
+        Map<String, String> whole = new TreeMap<>();
+        Eventually.holds(Operator.WAIT, () -> "a bundle lacks nothing: " + whole.get("missing.txt"), () -> {
+            whole.clear();
+            whole.putAll(bundle());
+            return !whole.containsKey("missing.txt");
+        });
+        assertThat(whole.keySet()).contains("cluster-health.txt", "topic-describe.txt");
+        for (int id : brokers.ids()) {
+            assertThat(whole.get("broker-" + id + "/log.txt"))
+                    .contains("starts as broker " + id)
+                    .doesNotContain("\"audit\":");
+            assertThat(whole.get("broker-" + id + "/threads.txt")).contains("\"metadata\"");
+            assertThat(whole.get("broker-" + id + "/settings.txt")).contains("login.example/?[hidden]");
+            assertThat(brokers.said(id)).doesNotContain("\"audit\":");
+        }
+        assertThat(brokers.logDirectory(1).resolve("audit.jsonl")).content().contains("\"audit\":");
+        assertThat(String.join("", whole.values()))
+                .doesNotContain(SECRET, "PRIVATE KEY")
+                .containsPattern("lograft_request_seconds_bucket.protocol=.kafka.,request=.Produce.")
+                .containsPattern("lograft_request_seconds_bucket.protocol=.grpc.,request=.PublishOne.")
+                .containsPattern("lograft_client_received_bytes_total.user=.ANONYMOUS.,client_id=.flooder.");
+    }
+
+    @Test
+    @Order(3)
+    void aBundleWithoutAQuorumNamesTheBrokersThatItLacks() throws IOException {
+        brokers.kill(List.of(1, 2));
+        Map<String, String> partial = bundle();
+        assertThat(partial.keySet()).contains("broker-3/log.txt").doesNotContain("broker-1/log.txt");
+        assertThat(partial.get("missing.txt")).contains("broker 1: no answer", "broker 2: no answer");
+    }
+
     /** The files by their names in the bundle's folder. */
-    private Map<String, String> bundle(Operator operator) throws IOException {
+    private Map<String, String> bundle() throws IOException {
         Path file = root.resolve("bundle.zip");
-        Shell.Result result = operator.tries("debug bundle", file.toString());
+        Shell.Result result = admin.tries("debug bundle", file.toString());
         System.out.println(result.orFail() + result.err());
         Map<String, String> files = new TreeMap<>();
         try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {

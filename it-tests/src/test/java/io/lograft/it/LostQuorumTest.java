@@ -11,8 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,18 +25,30 @@ import org.junit.jupiter.api.io.TempDir;
  * acknowledged record.
  */
 @Tag("operations")
+@OrderedStories
 class LostQuorumTest {
-    @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(4);
-
+    private final ClusterProcesses brokers = new ClusterProcesses(4);
     private final Operator operator = new Operator(brokers);
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    final AfterEachCallback brokersOutput = brokers::showOutputIfFailed;
+
+    private Path directory;
+
+    @BeforeAll
+    void start(@TempDir Path root) throws IOException {
+        directory = root;
+        brokers.startSome(List.of(1, 2, 3), directory, "offsets.topic.num.partitions=1");
+    }
+
+    @AfterAll
+    void stop() {
+        brokers.end();
+    }
 
     @Test
-    void comesBackFromAnOldBackupAndFromItsLastVoter() throws Exception {
-        brokers.startSome(List.of(1, 2, 3), directory, "offsets.topic.num.partitions=1");
+    @Order(1)
+    void theClusterComesBackFromAnOldBackup() throws IOException {
         String backup = directory.resolve("backup").toString();
         operator.runs("topic create orders -p 3 -r 3");
         write("orders", 0, 30);
@@ -61,7 +77,11 @@ class LostQuorumTest {
         assertHas("orders", 90);
         operator.runs("kafka import", unclaimed(2), unclaimed(3), unclaimed(4));
         operator.runs("broker decommission 4");
+    }
 
+    @Test
+    @Order(2)
+    void theClusterComesBackFromItsLastVoter() throws IOException {
         brokers.kill(brokers.ids());
         loseMetadata(1, 2);
         assertThat(onBroker(1, "metadata recover").err()).contains("has no metadata");
@@ -74,15 +94,16 @@ class LostQuorumTest {
         assertHas("orders", 120);
         assertHas("later", 9);
         operator.sees("group describe billing", "orders +1 +4 +40 ");
-        replaceVoterThatLostItsDirectory(3);
     }
 
-    private void replaceVoterThatLostItsDirectory(int id) throws IOException {
-        loseMetadata(id);
-        brokers.restart(List.of(id));
-        operator.sees("cluster health", "voter " + id + " runs with a new metadata directory");
-        assertThat(operator.runs("metadata replace-voter " + id)).contains("was replaced");
-        assertThat(operator.runs("metadata replace-voter " + id)).contains("nothing was changed");
+    @Test
+    @Order(3)
+    void aVoterThatLostItsDirectoryIsReplaced() throws IOException {
+        loseMetadata(3);
+        brokers.restart(List.of(3));
+        operator.sees("cluster health", "voter 3 runs with a new metadata directory");
+        assertThat(operator.runs("metadata replace-voter 3")).contains("was replaced");
+        assertThat(operator.runs("metadata replace-voter 3")).contains("nothing was changed");
         operator.awaitsHealth();
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.kafka.KafkaTools;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,58 +23,61 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator finds the transaction of a Kafka producer that holds readers back, and ends it. */
 @Tag("operations")
+@OrderedStories
 class TransactionOperationsTest {
-    @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
-
+    private final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
     private final Operator operator = new Operator(broker);
-    private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
 
-    @AfterEach
-    void closeProducers() {
-        producers.forEach(producer -> producer.close(Duration.ZERO));
+    @RegisterExtension
+    final AfterEachCallback brokerOutput = broker::showOutputIfFailed;
+
+    private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
+    private KafkaProducer<String, String> billing;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        broker.start(directory, "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1");
+        operator.runs("topic create orders -p 1");
+    }
+
+    @AfterAll
+    void stop() {
+        try {
+            producers.forEach(producer -> producer.close(Duration.ZERO));
+        } finally {
+            broker.end();
+        }
     }
 
     @Test
-    void anOpenTransactionIsFoundAndAborted(@TempDir Path directory) throws Exception {
-        broker.start(directory, "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1");
-        operator.runs("topic create orders -p 1");
+    @Order(1)
+    void theMarkerOfACommitIsNoLag() throws Exception {
         assertThat(operator.runs("transaction list")).hasLineCount(1);
-        KafkaProducer<String, String> producer = producer("billing-1");
-        write(producer, "first");
-        commitOffset(producer, 1);
-        producer.commitTransaction();
+        billing = producer("billing-1");
+        write(billing, "first");
+        commitOffset(billing, 1);
+        billing.commitTransaction();
         // Only the marker lies behind the group's offset.
         operator.sees("group describe billing", "orders +0 +1 +2 +0 +0.0 ");
-
-        write(producer, "second");
-        commitOffset(producer, 3);
-        isShownEverywhere();
-
-        assertThat(operator.runs("transaction abort billing-1")).contains("in 1 partition and 1 group");
-        assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
-        operator.sees("partition explain orders:0", "nothing is wrong");
-        assertThat(operator.tries("transaction abort billing-1").err()).contains("has no open transaction");
-
-        kafkasToolEndsTransactions();
-        assertThat(operator.runs("consume orders --until-end")).isEqualTo("first\n");
-        assertThat(metrics())
-                .containsPattern("lograft_ended_transactions_total.outcome=.operator.. 2")
-                .containsPattern("lograft_ended_transactions_total.outcome=.fenced.. 1");
-
-        operator.runs("perf produce load --create -p 1 --records 20 --transactional-id load --transaction-ms 1");
-        assertThat(operator.runs("transaction list")).containsPattern("load +(Prepare|Complete)Commit");
     }
 
-    private void isShownEverywhere() throws Exception {
+    @Test
+    @Order(2)
+    void anOpenTransactionIsShownWhereverItHoldsReadersBack() throws Exception {
+        write(billing, "second");
+        commitOffset(billing, 3);
+
         assertThat(operator.runs("transaction list")).containsPattern("billing-1 +Ongoing +\\d+ +600 +1 +1 +1");
         assertThat(operator.runs("transaction describe billing-1")).contains("orders-0", "billing\n");
         assertThat(operator.runs("topic describe orders")).contains("its last stable offset is 2");
@@ -90,7 +94,18 @@ class TransactionOperationsTest {
         assertThat(metrics()).contains("\nlograft_open_transactions 1\n", "\nlograft_held_back_records 1\n");
     }
 
-    private void kafkasToolEndsTransactions() throws Exception {
+    @Test
+    @Order(3)
+    void anAbortFreesTheReadersAndFailsTheProducersCommit() {
+        assertThat(operator.runs("transaction abort billing-1")).contains("in 1 partition and 1 group");
+        assertThatThrownBy(billing::commitTransaction).isInstanceOf(KafkaException.class);
+        operator.sees("partition explain orders:0", "nothing is wrong");
+        assertThat(operator.tries("transaction abort billing-1").err()).contains("has no open transaction");
+    }
+
+    @Test
+    @Order(4)
+    void kafkasToolFindsAndEndsTransactions() throws Exception {
         write(producer("audit"), "third");
         assertThat(tool("list --duration-filter 0 --transactional-id-pattern au.*"))
                 .containsPattern("audit +\t1 +\t\\d+\tOngoing")
@@ -106,6 +121,22 @@ class TransactionOperationsTest {
         write(producer("audit"), "fourth");
         assertThat(tool("forceTerminateTransaction --transactionalId audit")).isEmpty();
         operator.sees("partition explain orders:0", "nothing is wrong");
+    }
+
+    @Test
+    @Order(5)
+    void endedTransactionsAreCountedAndTheirRecordsStayHidden() throws Exception {
+        assertThat(operator.runs("consume orders --until-end")).isEqualTo("first\n");
+        assertThat(metrics())
+                .containsPattern("lograft_ended_transactions_total.outcome=.operator.. 2")
+                .containsPattern("lograft_ended_transactions_total.outcome=.fenced.. 1");
+    }
+
+    @Test
+    @Order(6)
+    void perfProduceCommitsItsTransactions() {
+        operator.runs("perf produce load --create -p 1 --records 20 --transactional-id load --transaction-ms 1");
+        assertThat(operator.runs("transaction list")).containsPattern("load +(Prepare|Complete)Commit");
     }
 
     private KafkaProducer<String, String> producer(String id) {

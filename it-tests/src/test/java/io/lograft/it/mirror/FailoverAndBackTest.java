@@ -17,6 +17,7 @@ import io.lograft.client.MirrorDescription;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
+import io.lograft.it.OrderedStories;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.it.mirror.MirrorChecks.Seen;
 import io.lograft.model.Isolation;
@@ -27,13 +28,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("kafka")
 @Tag("programs")
+@OrderedStories
 class FailoverAndBackTest {
     private static final int THROTTLE = 100_000;
     private static final List<TopicPartition> PAYMENTS = IntStream.range(0, 3)
@@ -52,47 +59,58 @@ class FailoverAndBackTest {
     /** The broker of the west that does not vote. */
     private static final List<Integer> VICTIM = List.of(2);
 
-    @RegisterExtension
-    final ClusterProcesses east = new ClusterProcesses(1).withKafka();
+    private final ClusterProcesses east = new ClusterProcesses(1).withKafka();
+    private final ClusterProcesses west = new ClusterProcesses(2).withKafka();
 
     @RegisterExtension
-    final ClusterProcesses west = new ClusterProcesses(2).withKafka();
+    final AfterEachCallback eastOutput = east::showOutputIfFailed;
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    final AfterEachCallback westOutput = west::showOutputIfFailed;
 
+    private Path directory;
+    private Operator eastAdmin;
+    private Operator westAdmin;
     private Lograft atEast;
     private Lograft atWest;
     private MovedApplications applications;
     private Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> billing;
     private Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> shipping;
 
-    @Test
-    void recordsGroupsAndStreamsGoOnInBothDirections() throws Exception {
+    /** Writes to the east until the failover. */
+    private SourceLoad eastLoad;
+
+    /** The number of committed payments that only the east has after the failover. */
+    private int missing;
+
+    @BeforeAll
+    void startTheApplicationsInTheEast(@TempDir Path root) throws Exception {
         ExampleClients.buildOrSkip("java");
-        Operator eastAdmin = launch(east, "east");
-        Operator westAdmin = launch(west, "west");
+        directory = root;
+        eastAdmin = launch(east, "east");
+        westAdmin = launch(west, "west");
         east.awaitReady(east.ids());
         west.awaitReady(west.ids());
-        try (Lograft old = Lograft.connect(east.bootstrap());
-                Lograft cluster = Lograft.connect(west.bootstrap())) {
-            atEast = old;
-            atWest = cluster;
-            applications = new MovedApplications(directory);
-            createTopics(east.kafkaBootstrap());
-            lograft(east, "topic create backlog").orFail();
-            applications.countWithStreams(east.kafkaBootstrap());
-            try (SourceLoad load = new SourceLoad(east.kafkaBootstrap())) {
-                load.awaitRounds(20);
-                awaitCompaction(east);
-                createWithAcls(eastAdmin, westAdmin);
-                theThrottleHoldsABacklogBack();
-                billing = readAndCommit(east.kafkaBootstrap(), "billing");
-                survivesKills(load);
-                failOver(load);
-            }
-            int missing = goOnInTheWest();
-            goBack(missing);
+        atEast = Lograft.connect(east.bootstrap());
+        atWest = Lograft.connect(west.bootstrap());
+        applications = new MovedApplications(directory);
+        createTopics(east.kafkaBootstrap());
+        lograft(east, "topic create backlog").orFail();
+        applications.countWithStreams(east.kafkaBootstrap());
+        eastLoad = new SourceLoad(east.kafkaBootstrap());
+        eastLoad.awaitRounds(20);
+        awaitCompaction(east);
+    }
+
+    @AfterAll
+    void stop() {
+        try {
+            Optional.ofNullable(eastLoad).ifPresent(SourceLoad::close);
+            Optional.ofNullable(atEast).ifPresent(Lograft::close);
+            Optional.ofNullable(atWest).ifPresent(Lograft::close);
+        } finally {
+            east.end();
+            west.end();
         }
     }
 
@@ -125,7 +143,9 @@ class FailoverAndBackTest {
         });
     }
 
-    private void createWithAcls(Operator eastAdmin, Operator westAdmin) {
+    @Test
+    @Order(1)
+    void onlyASignedInOperatorCreatesAMirrorThatCopiesAcls() {
         eastAdmin.runs("security grant alice read topic:payments --group billing");
         String create = "mirror create old --acls --throttle " + THROTTLE + " --from " + east.kafkaBootstrap();
         assertThat(lograft(west, create).err()).contains("signed in");
@@ -140,7 +160,9 @@ class FailoverAndBackTest {
     }
 
     /** A slow machine only makes it take longer. The last fetch is not waited for, so one second is given. */
-    private void theThrottleHoldsABacklogBack() {
+    @Test
+    @Order(2)
+    void theThrottleHoldsABacklogBack() {
         long startNs = System.nanoTime();
         try (KafkaProducer<String, String> producer = MirrorChecks.producer(east.kafkaBootstrap(), Map.of())) {
             IntStream.range(0, 120)
@@ -152,21 +174,24 @@ class FailoverAndBackTest {
         assertThat(taken).isGreaterThan(Duration.ofSeconds(11));
     }
 
-    private void survivesKills(SourceLoad load) throws Exception {
+    @Test
+    @Order(3)
+    void theCopyContinuesAfterKillsInBothClusters() throws Exception {
+        billing = readAndCommit(east.kafkaBootstrap(), "billing");
         awaitReplicas();
         assertThat(atWest.admin().describeTopic("payments").partitions())
                 .anyMatch(partition -> VICTIM.contains(partition.leader()));
         west.kill(VICTIM);
-        load.awaitRounds(10);
+        eastLoad.awaitRounds(10);
         awaitPayments();
         east.kill(east.ids());
         west.launch(VICTIM);
         east.restart(east.ids());
         west.awaitReady(VICTIM);
-        load.awaitRounds(10);
+        eastLoad.awaitRounds(10);
         awaitReplicas();
         shipping = readAndCommit(east.kafkaBootstrap(), "shipping");
-        load.awaitRounds(10);
+        eastLoad.awaitRounds(10);
         awaitPayments();
     }
 
@@ -210,7 +235,9 @@ class FailoverAndBackTest {
     }
 
     /** The east dies under load. When it returns, its producers write on, so it surely has records that the west lacks. */
-    private void failOver(SourceLoad load) throws Exception {
+    @Test
+    @Order(4)
+    void theWestTakesOverFromADeadEast() throws Exception {
         awaitSameOffsets();
         awaitAll(atWest, "old", "mirroring");
         east.kill(east.ids());
@@ -220,11 +247,14 @@ class FailoverAndBackTest {
             // The load cannot end without its broker.
             east.restart(east.ids());
         }
-        load.awaitRounds(5);
+        eastLoad.awaitRounds(5);
+        eastLoad.close();
+        eastLoad = null;
     }
 
-    /** Returns the number of committed payments that only the east has. */
-    private int goOnInTheWest() throws IOException {
+    @Test
+    @Order(5)
+    void groupsAndStreamsContinueInTheWest() throws IOException {
         Map<TopicPartition, Long> ends = ends(atWest.admin().mirrors().describe("old"));
         List<Seen> written = records(east.kafkaBootstrap(), "payments");
         List<Seen> copied = records(west.kafkaBootstrap(), "payments");
@@ -240,10 +270,12 @@ class FailoverAndBackTest {
         goesOn(west.kafkaBootstrap(), "billing", billing, copied);
         goesOn(west.kafkaBootstrap(), "shipping", shipping, copied);
         applications.countWithStreams(west.kafkaBootstrap());
-        return written.size() - copied.size();
+        missing = written.size() - copied.size();
     }
 
-    private void goBack(int missing) throws Exception {
+    @Test
+    @Order(6)
+    void theWayBackSavesWhatWasNotCopiedAndTheApplicationsReturn() throws Exception {
         Path saved = directory.resolve("saved.jsonl");
         try (SourceLoad load = new SourceLoad(west.kafkaBootstrap())) {
             load.awaitRounds(5);

@@ -10,6 +10,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.Operator;
+import io.lograft.it.OrderedStories;
 import io.lograft.it.Shell;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;
@@ -17,44 +18,51 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator sets up remote storage with a mistake, and then watches it while keys go wrong and objects are lost. */
 @Tag("storage")
 @Tag("quick")
+@OrderedStories
 class StorageCommandsTest {
-    @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
-
-    @RegisterExtension
-    final S3Server s3 = new S3Server(S3Program.S3PROXY);
-
+    private final S3Server s3 = new S3Server(S3Program.S3PROXY);
+    private final ClusterProcesses brokers = new ClusterProcesses(3);
     private final Operator operator = new Operator(brokers);
 
-    @TempDir
-    Path directory;
+    @RegisterExtension
+    final AfterEachCallback brokersOutput = brokers::showOutputIfFailed;
 
+    private Lograft cluster;
     private Producer producer;
     private String clusterId;
 
-    @Test
-    void checkStatusAndVerifyTellWhatIsWrong() throws Exception {
+    @BeforeAll
+    void startWithoutAStoreAtBroker3(@TempDir Path directory) throws Exception {
         s3.start(directory);
         brokers.configure(1, storeSettings());
         brokers.configure(2, storeSettings());
         brokers.start(directory, "log.retention.check.interval.ms=500", "log.local.retention.bytes=1");
         operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
-        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
-            clusterId = cluster.admin().describeCluster().clusterId();
-            producer = cluster.producer();
-            aBrokerHasNoStore();
-            theStoreIsHealthy();
-            theKeyIsWrong();
-            objectsAreMissingAndDamaged();
-            aTopicIsDeleted();
+        cluster = Lograft.connect(brokers.bootstrap());
+        clusterId = cluster.admin().describeCluster().clusterId();
+        producer = cluster.producer();
+    }
+
+    @AfterAll
+    void stop() {
+        try {
+            Optional.ofNullable(cluster).ifPresent(Lograft::close);
+        } finally {
+            s3.kill();
+            brokers.end();
         }
     }
 
@@ -62,7 +70,9 @@ class StorageCommandsTest {
         return s3.settings("log.remote.storage.enable=true");
     }
 
-    private void aBrokerHasNoStore() {
+    @Test
+    @Order(1)
+    void aBrokerWithoutAStoreIsNamedAndHoldsUpTieredTopics() {
         operator.sees("storage check", "(?s)\\n +1 .* ok\\n +2 .* ok\\n +3 .* broker 3 has no remote.storage.url");
         // Broker 1 lets the topic pass if broker 3 is too slow to answer.
         Eventually.holds(Operator.WAIT, "broker 1 refuses a tiered topic", () -> {
@@ -77,7 +87,9 @@ class StorageCommandsTest {
         operator.awaitsHealth();
     }
 
-    private void theStoreIsHealthy() {
+    @Test
+    @Order(2)
+    void aHealthyStoreShowsItsUploadsAndIntactObjects() {
         assertThat(operator.runs("storage check")).containsPattern("\\n +3 +" + S3Server.URL + "( +\\d+){4} +ok\\n");
         operator.runs("topic create plain -c remote.storage.enable=false");
         operator.runs("topic create events -p 3 -c remote.upload.interval.ms=1000 -c segment.bytes=20000");
@@ -105,7 +117,9 @@ class StorageCommandsTest {
         operator.sees("storage status events", "(events +\\d +\\d +0 +[1-9]\\d* +" + end + " +" + end + " .*\\n){3}");
     }
 
-    private void theKeyIsWrong() throws IOException {
+    @Test
+    @Order(3)
+    void eachCommandNamesAWrongKeyAndUploadsResumeWithTheRightOne() throws IOException {
         Path keys = Path.of(s3.access().credentials().orElseThrow().substring("file:".length()));
         String right = Files.readString(keys);
         String cause = "the secret key from remote.storage.credentials=.* is wrong";
@@ -129,7 +143,9 @@ class StorageCommandsTest {
         operator.awaitsHealth();
     }
 
-    private void objectsAreMissingAndDamaged() throws StoreException {
+    @Test
+    @Order(4)
+    void verifyFindsMissingDamagedAndLeftoverObjects() throws StoreException {
         try (ObjectStore store = s3.store()) {
             String missing = firstObject(store, 0);
             String damaged = firstObject(store, 1);
@@ -162,7 +178,9 @@ class StorageCommandsTest {
                 .orElseThrow();
     }
 
-    private void aTopicIsDeleted() {
+    @Test
+    @Order(5)
+    void aDeletedTopicIsShownAsRestorable() {
         operator.runs("topic delete events");
         operator.sees(
                 "storage status", "(?s)no topic uses remote storage.*RESTORABLE-UNTIL.*\\nevents .* ago +20\\d\\d-");
