@@ -198,6 +198,7 @@ public final class RecordCodec {
                 .setWantedReplicaCount(topic.growth().wantedReplicaCount())
                 .addAllAdditions(TopicCodec.additions(topic.growth()))
                 .setRestoredEpoch(topic.restoredEpoch())
+                .setRestoredMs(topic.restoredMs())
                 .build();
     }
 
@@ -210,7 +211,8 @@ public final class RecordCodec {
                 ProtoFields.configs(stored.getConfigsList()),
                 stored.getInternal(),
                 TopicCodec.growth(stored),
-                stored.getRestoredEpoch());
+                stored.getRestoredEpoch(),
+                stored.getRestoredMs());
     }
 
     private static StoredRecord.Partition partition(MetadataRecord.PartitionRecord partition) {

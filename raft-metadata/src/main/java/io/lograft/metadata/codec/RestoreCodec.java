@@ -17,7 +17,8 @@ final class RestoreCodec {
                 stored.getUndeleteBuilder()
                         .setTopicId(ProtoFields.bytes(undelete.id()))
                         .setPlacementSeed(undelete.placementSeed())
-                        .setNewName(undelete.newName());
+                        .setNewName(undelete.newName())
+                        .setTimeMs(undelete.timeMs());
             case RestoreStep.Begin begin ->
                 stored.getBeginBuilder().setSource(begin.source()).setNextProducerId(begin.nextProducerId());
             case RestoreStep.Adopt adopt ->
@@ -53,7 +54,8 @@ final class RestoreCodec {
                 new RestoreStep.Undelete(
                         ProtoFields.topicId(stored.getUndelete().getTopicId()),
                         stored.getUndelete().getPlacementSeed(),
-                        stored.getUndelete().getNewName());
+                        stored.getUndelete().getNewName(),
+                        stored.getUndelete().getTimeMs());
             case BEGIN ->
                 new RestoreStep.Begin(
                         stored.getBegin().getSource(), stored.getBegin().getNextProducerId());

@@ -351,9 +351,9 @@ public sealed interface MetadataCommand {
     record RestoreFromStorage(RestoreStep step) implements MetadataCommand {
         @Override
         public int neededVersion() {
-            boolean renames = step instanceof RestoreStep.Undelete undelete
-                    && !undelete.newName().isEmpty();
-            return renames ? MetadataVersion.STORED_PROCEDURES : MetadataVersion.KAFKA_PARITY;
+            boolean hasNameOrTime = step instanceof RestoreStep.Undelete undelete
+                    && (!undelete.newName().isEmpty() || undelete.timeMs() != 0);
+            return hasNameOrTime ? MetadataVersion.STORED_PROCEDURES : MetadataVersion.KAFKA_PARITY;
         }
     }
 

@@ -171,7 +171,8 @@ public sealed interface MetadataRecord {
             SortedMap<String, String> configs,
             boolean internal,
             TopicGrowth growth,
-            int restoredEpoch)
+            int restoredEpoch,
+            long restoredMs)
             implements MetadataRecord {
         /** A topic that was never restored. */
         public TopicRecord(
@@ -182,7 +183,7 @@ public sealed interface MetadataRecord {
                 SortedMap<String, String> configs,
                 boolean internal,
                 TopicGrowth growth) {
-            this(id, name, minInsyncReplicas, flushMode, configs, internal, growth, 0);
+            this(id, name, minInsyncReplicas, flushMode, configs, internal, growth, 0, 0);
         }
 
         /** A topic that has not grown either. */

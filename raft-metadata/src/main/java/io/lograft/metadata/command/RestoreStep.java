@@ -15,10 +15,11 @@ public sealed interface RestoreStep {
      * Recreates a deleted topic under its id, with the pointers that it has left.
      *
      * @param newName empty for the name that it had
+     * @param timeMs 0 before metadata version 6
      */
-    record Undelete(TopicId id, long placementSeed, String newName) implements RestoreStep {
+    record Undelete(TopicId id, long placementSeed, String newName, long timeMs) implements RestoreStep {
         public Undelete(TopicId id, long placementSeed) {
-            this(id, placementSeed, "");
+            this(id, placementSeed, "", 0);
         }
     }
 

@@ -34,7 +34,7 @@ public final class RestoreRules {
             case RestoreStep.Adopt adopt -> image.remote().isBeingRestored() ? adopt(image, adopt) : notUnderWay();
             case RestoreStep.Create create ->
                 image.remote().isBeingRestored()
-                        ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed())
+                        ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed(), 0)
                         : notUnderWay();
             case RestoreStep.Finish finish -> finish(image, finish.origin());
         };
@@ -67,7 +67,7 @@ public final class RestoreRules {
                     "another topic has the name " + wanted + " now; restore the deleted one under a free name with:"
                             + " lograft topic restore " + name + " --as NEW");
         }
-        Decision created = create(image, deleted, wanted, step.placementSeed());
+        Decision created = create(image, deleted, wanted, step.placementSeed(), step.timeMs());
         return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
                 ? created
                 : new Decision(
@@ -99,7 +99,8 @@ public final class RestoreRules {
     }
 
     /** With fewer brokers than the topic had replicas, it gets one on each. */
-    private static Decision create(ClusterImage image, DeletedTopicRecord former, String name, long placementSeed) {
+    private static Decision create(
+            ClusterImage image, DeletedTopicRecord former, String name, long placementSeed, long restoredMs) {
         TopicRecord topic = former.topic();
         TopicDefaults asBefore = new TopicDefaults(
                 former.partitionCount(), former.replicationFactor(), topic.minInsyncReplicas(), topic.flushMode());
@@ -113,7 +114,8 @@ public final class RestoreRules {
                     switch (record) {
                         case PartitionRecord partition -> continued(partition, former.nextEpoch());
                         case TopicRecord fresh
-                        when image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES -> continued(fresh, former);
+                        when image.metadataVersion() >= MetadataVersion.STORED_PROCEDURES ->
+                            continued(fresh, former, restoredMs);
                         default -> record;
                     });
         }
@@ -124,7 +126,7 @@ public final class RestoreRules {
     }
 
     /** Groups need the epoch to lower their offsets, and the times to read added partitions from their start. */
-    private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former) {
+    private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former, long restoredMs) {
         return new TopicRecord(
                 created.id(),
                 created.name(),
@@ -133,7 +135,8 @@ public final class RestoreRules {
                 created.configs(),
                 created.internal(),
                 former.topic().growth().withWantedReplicas(created.growth().wantedReplicaCount()),
-                former.nextEpoch());
+                former.nextEpoch(),
+                restoredMs);
     }
 
     /** A topic as a restore would create it. */

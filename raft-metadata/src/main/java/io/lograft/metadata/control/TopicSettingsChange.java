@@ -74,6 +74,7 @@ final class TopicSettingsChange {
                 topic.internal(),
                 topic.growth(),
                 topic.restoredEpoch(),
+                topic.restoredMs(),
                 topic.partitions());
     }
 

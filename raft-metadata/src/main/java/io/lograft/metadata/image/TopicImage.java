@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * A topic with its partitions, the partition of number n at index n.
  *
  * @param restoredEpoch the leader epoch at which its partitions continued after its last restore; 0 if there was none
+ * @param restoredMs when this cluster last restored it after a deletion; 0 if it never has
  */
 public record TopicImage(
         TopicId id,
@@ -26,6 +27,7 @@ public record TopicImage(
         boolean internal,
         TopicGrowth growth,
         int restoredEpoch,
+        long restoredMs,
         List<PartitionImage> partitions) {
 
     static TopicImage of(TopicRecord record, List<PartitionImage> partitions) {
@@ -38,16 +40,27 @@ public record TopicImage(
                 record.internal(),
                 record.growth(),
                 record.restoredEpoch(),
+                record.restoredMs(),
                 partitions);
     }
 
     public TopicRecord toRecord() {
-        return new TopicRecord(id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch);
+        return new TopicRecord(
+                id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch, restoredMs);
     }
 
     public TopicImage withGrowth(TopicGrowth changed) {
         return new TopicImage(
-                id, name, minInsyncReplicas, flushMode, configs, internal, changed, restoredEpoch, partitions);
+                id,
+                name,
+                minInsyncReplicas,
+                flushMode,
+                configs,
+                internal,
+                changed,
+                restoredEpoch,
+                restoredMs,
+                partitions);
     }
 
     /** A copy of the settings of the topic itself; the minimum and the flush mode always are. */
@@ -88,7 +101,7 @@ public record TopicImage(
 
     TopicImage withPartitions(List<PartitionImage> changed) {
         return new TopicImage(
-                id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch, changed);
+                id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch, restoredMs, changed);
     }
 
     /** The internal topic that this is; empty for a user's topic, even if it has the name of one. */

@@ -25,6 +25,7 @@ import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.Mirror;
 import io.lograft.metadata.command.MirrorChange;
 import io.lograft.metadata.command.MirrorProgress;
@@ -38,6 +39,7 @@ import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.command.Retirement;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
@@ -169,6 +171,17 @@ final class CodecGoldenTest {
                 .formatHex(RecordCodec.toProto(moving).getPartition().toByteArray());
         assertThat(longer).isEqualTo(plain + "5a0a" + "0a020100" + "120101" + "18ac02");
         assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(moving))).isEqualTo(moving);
+    }
+
+    @Test
+    void theTimeOfATopicsRestoreIsStoredFromVersionSixOn() {
+        MetadataCommand command = new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(TOPIC, 1, "", 7_000));
+        MetadataRecord record = new MetadataRecord.TopicRecord(
+                TOPIC, "orders", 2, FlushMode.OS, new TreeMap<>(), false, TopicGrowth.NONE, 3, 7_000);
+
+        assertThat(command.neededVersion()).isEqualTo(MetadataVersion.STORED_PROCEDURES);
+        assertThat(CommandCodec.fromBytes(CommandCodec.toBytes(command))).isEqualTo(command);
+        assertThat(RecordCodec.fromBytes(RecordCodec.toBytes(record))).isEqualTo(record);
     }
 
     @Test

@@ -58,7 +58,7 @@ final class CoordinatedOffsetsTest {
     @Test
     void anOffsetFromBeforeARestoreSkipsNoNewRecord() {
         broker.deleteTopic();
-        broker.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0, "")));
+        broker.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0)));
 
         assertThat(saved(firstEpoch)).isEqualTo(8);
         assertThat(saved(leaderEpoch())).isEqualTo(12);

@@ -39,23 +39,31 @@ public record LeaderQuestions(ClusterState state, PartitionOffsets own, PeerCall
 
     @Override
     public Map<PartitionId, Long> ends(Set<PartitionId> partitions) {
-        return ends(partitions, IsolationLevel.ISOLATION_LEVEL_UNSPECIFIED);
+        return ends(partitions, LeaderQuestions::query);
     }
 
-    /** The ends with the records of open transactions. */
+    /**
+     * The ends with the records of open transactions. They are asked in the leader epochs that this broker knows, so none
+     * is that of a partition whose restore it has missed.
+     */
     public Map<PartitionId, Long> highWatermarks(Set<PartitionId> partitions) {
-        return ends(partitions, IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED);
+        ClusterImage image = state.image();
+        return ends(
+                partitions,
+                partition -> query(partition)
+                        .setIsolation(IsolationLevel.ISOLATION_LEVEL_UNCOMMITTED)
+                        .setCurrentLeaderEpoch(image.partition(partition)
+                                .map(PartitionImage::leaderEpoch)
+                                .orElse(0)));
     }
 
-    private Map<PartitionId, Long> ends(Set<PartitionId> partitions, IsolationLevel isolation) {
+    private Map<PartitionId, Long> ends(
+            Set<PartitionId> partitions, Function<PartitionId, OffsetQuery.Builder> queryOf) {
         Map<PartitionId, Long> ends = new HashMap<>();
         ask(
                         partitions,
                         partition -> partition,
-                        partition -> query(partition)
-                                .setLatest(true)
-                                .setIsolation(isolation)
-                                .build())
+                        partition -> queryOf.apply(partition).setLatest(true).build())
                 .forEach((partition, answer) -> ends.put(partition, answer.getOffset()));
         return ends;
     }

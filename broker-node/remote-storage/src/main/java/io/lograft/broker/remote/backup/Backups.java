@@ -43,7 +43,7 @@ public final class Backups {
         }
     }
 
-    /** Asks the leaders for the high watermarks. Those that do not answer are left out. */
+    /** Asks for the high watermarks in the leader epochs that this broker knows. Those without an answer are left out. */
     public interface Ends {
         CompletableFuture<Map<PartitionId, Long>> of(Set<PartitionId> partitions);
     }
@@ -176,7 +176,10 @@ public final class Backups {
             OffsetSeries series = offsets.getOrDefault(term, new OffsetSeries(context, term.directory()));
             led.put(term, series);
             if (shard.offsets().stream().noneMatch(offset -> isRestoredSince(asked, image, offset))) {
-                series.offer(shard, new Checkpoints(image, outputEnds));
+                series.offer(
+                        shard,
+                        new Checkpoints(
+                                image, outputEnds, context.loop().clock().wallMs()));
             }
         }
         offsets = led;

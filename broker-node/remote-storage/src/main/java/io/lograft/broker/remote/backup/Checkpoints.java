@@ -1,5 +1,6 @@
 package io.lograft.broker.remote.backup;
 
+import io.lograft.broker.remote.format.EpochEnds;
 import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
@@ -19,7 +20,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,12 +29,18 @@ import java.util.stream.Stream;
  *
  * @param ends the high watermarks of the outputs, asked after the offsets were read. Those without an answer are missing
  */
-record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends) {
+record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends, long wallMs) {
     /** With the default intervals, a stage needs 16. */
     static final int COUNT_MAX = 32;
 
     /** Stands for the end of a deleted topic, which lacks whatever was written to it after its last upload. */
     private static final long BEYOND_ALL = Long.MAX_VALUE;
+
+    /**
+     * The time that an operator has to rewind a stage after the restore of its output. Until then its offsets stand for
+     * results that are lost. The rewinding itself may fall between two backups, and so cannot be waited for.
+     */
+    private static final long REWINDING_MS = 3_600_000;
 
     /** The partitions whose ends are needed for these outputs. */
     static Stream<PartitionId> partitionsOf(ClusterImage image, Collection<TopicId> outputs) {
@@ -60,18 +66,55 @@ record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends) {
                 checkpoints.addAll(stages.get(group).checkpoints());
             } else if (before.isPresent() && !formerGroups.contains(group)) {
                 // A group that had no offsets at the time of the former backup had written nothing either.
-                checkpoints.add(new Checkpoint(List.of(), new TreeMap<>()));
+                checkpoints.add(Checkpoint.START);
             }
             written.removeIf(
                     topic -> image.topic(topic).isEmpty() && !image.remote().isRestorable(topic));
             if (!written.isEmpty()) {
-                if (checkpoints.isEmpty() || !checkpoints.getLast().offsets().equals(own)) {
-                    endsOf(written).ifPresent(found -> checkpoints.add(new Checkpoint(own, found)));
+                boolean isDue = checkpoints.isEmpty() || isOutdated(checkpoints.getLast(), own);
+                if (isDue && written.stream().noneMatch(this::isJustRestored)) {
+                    endsOf(written).ifPresent(found -> checkpoints.add(checkpoint(own, found)));
                 }
                 next.add(new SavedStage(group, written, needed(new SavedStage(group, written, checkpoints))));
             }
         });
         return next;
+    }
+
+    /** After a restore, the same offsets may stand for other records. */
+    private boolean isOutdated(Checkpoint last, List<SavedOffset> offsets) {
+        return !last.offsets().equals(offsets)
+                || last.leaderEpochs().entrySet().stream()
+                        .anyMatch(then -> image.topic(then.getKey().topic())
+                                .filter(topic -> topic.restoredEpoch() > then.getValue())
+                                .isPresent());
+    }
+
+    /** The clock of the broker that restored it may have been ahead. */
+    private boolean isJustRestored(TopicId output) {
+        return image.topic(output)
+                .filter(topic -> topic.restoredMs() > 0 && Math.abs(wallMs - topic.restoredMs()) < REWINDING_MS)
+                .isPresent();
+    }
+
+    private Checkpoint checkpoint(List<SavedOffset> offsets, SortedMap<PartitionId, Long> outputEnds) {
+        Stream<PartitionId> inputs = offsets.stream().map(SavedOffset::partition);
+        return new Checkpoint(offsets, outputEnds, leaderEpochs(Stream.concat(inputs, outputEnds.keySet().stream())));
+    }
+
+    /** The latest leader epoch that the present records of each partition can have. */
+    SortedMap<PartitionId, Integer> leaderEpochs(Stream<PartitionId> partitions) {
+        SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
+        partitions.forEach(id -> {
+            if (image.remote().isRestorable(id.topic())) {
+                // The topic is deleted. If it comes back, it continues after its uploads with a later epoch.
+                var uploaded = image.remote().log(id).extent().epochs();
+                epochs.put(id, uploaded.isEmpty() ? -1 : uploaded.getLast().epoch());
+            } else {
+                image.partition(id).ifPresent(partition -> epochs.put(id, partition.leaderEpoch()));
+            }
+        });
+        return epochs;
     }
 
     private Optional<SortedMap<PartitionId, Long>> endsOf(Set<TopicId> outputs) {
@@ -91,8 +134,7 @@ record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends) {
 
     /** A restore of the cluster needs the newest that is covered and all later ones. Each deleted output needs its own. */
     private List<Checkpoint> needed(SavedStage stage) {
-        ToLongFunction<PartitionId> uploaded =
-                id -> image.remote().log(id).extent().endOffset();
+        EpochEnds uploaded = EpochEnds.uploadedIn(image);
         List<Checkpoint> all = stage.checkpoints();
         int first = stage.newestCovered(this::isUploaded, uploaded)
                 .map(all::lastIndexOf)

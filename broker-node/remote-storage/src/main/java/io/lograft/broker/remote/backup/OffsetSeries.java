@@ -5,13 +5,9 @@ import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.PartitionId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The backups of one coordinator's partition during one leader epoch. It begins with the checkpoints that the former
@@ -57,8 +53,7 @@ final class OffsetSeries {
             return;
         }
         List<SavedOffset> offsets = shard.offsets().stream().sorted(ORDER).toList();
-        ClusterImage image = checkpoints.image();
-        OffsetsBackup next = image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+        OffsetsBackup next = checkpoints.image().metadataVersion() < MetadataVersion.STORED_PROCEDURES
                 ? new OffsetsBackup(offsets, Optional.empty())
                 : new OffsetsBackup(
                         offsets,
@@ -66,24 +61,10 @@ final class OffsetSeries {
                         // An election alone calls for no new backup.
                         last.filter(former -> former.offsets().equals(offsets))
                                 .map(OffsetsBackup::leaderEpochs)
-                                .orElseGet(() -> leaderEpochs(image, offsets)));
+                                .orElseGet(() -> checkpoints.leaderEpochs(
+                                        offsets.stream().map(SavedOffset::partition))));
         last = Optional.of(next);
         series.offer(offsets.isEmpty() ? List.of() : List.of(next), shard.leaderEpoch(), timeMs -> next.encode());
-    }
-
-    private static SortedMap<PartitionId, Integer> leaderEpochs(ClusterImage image, List<SavedOffset> offsets) {
-        SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
-        for (SavedOffset offset : offsets) {
-            PartitionId id = offset.partition();
-            if (image.remote().isRestorable(id.topic())) {
-                // The topic is deleted. If it comes back, it continues after its uploads with a later epoch.
-                var uploaded = image.remote().log(id).extent().epochs();
-                epochs.put(id, uploaded.isEmpty() ? -1 : uploaded.getLast().epoch());
-            } else {
-                image.partition(id).ifPresent(partition -> epochs.put(id, partition.leaderEpoch()));
-            }
-        }
-        return epochs;
     }
 
     private void load(Runnable then) {

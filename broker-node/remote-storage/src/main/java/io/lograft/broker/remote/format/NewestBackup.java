@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
  * @param notes sentences about the backups that could not be read
  */
 public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> notes) {
+    private static final int LISTINGS_MAX = 5;
+
     /** Decodes one kind of backup. */
     public interface Format<T> {
         T decode(String key, byte[] bytes) throws StoreException;
@@ -21,6 +23,26 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
 
     /** {@code versions} are ascending. It fails only if the store is unavailable. */
     public static <T> CompletableFuture<NewestBackup<T>> among(
+            StoreCalls store, List<BackupKeys.Version> versions, Format<T> format) {
+        return amongCurrent(store, versions, format, LISTINGS_MAX);
+    }
+
+    /** A cluster that runs may have pruned the listed backups by now, because it has written newer ones. */
+    private static <T> CompletableFuture<NewestBackup<T>> amongCurrent(
+            StoreCalls store, List<BackupKeys.Version> versions, Format<T> format, int listingsLeft) {
+        return newestReadable(store, versions, format).thenCompose(found -> {
+            if (found.notes.isEmpty() || listingsLeft == 0) {
+                return CompletableFuture.completedFuture(found);
+            }
+            return store.listAll(versions.getLast().directory())
+                    .thenApply(BackupKeys::versions)
+                    .thenCompose(now -> versions.containsAll(now)
+                            ? CompletableFuture.completedFuture(found)
+                            : amongCurrent(store, now, format, listingsLeft - 1));
+        });
+    }
+
+    private static <T> CompletableFuture<NewestBackup<T>> newestReadable(
             StoreCalls store, List<BackupKeys.Version> versions, Format<T> format) {
         if (versions.isEmpty()) {
             return CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()));
@@ -31,7 +53,7 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
                 .thenCompose(decoder::later)
                 .thenApply(content -> new NewestBackup<>(Optional.of(content), newest.timeMs(), List.<String>of()))
                 .exceptionallyCompose(failure -> StoreException.isLoss(failure)
-                        ? among(store, versions.subList(0, versions.size() - 1), format)
+                        ? newestReadable(store, versions.subList(0, versions.size() - 1), format)
                                 .thenApply(older -> older.inPlaceOf(StoreException.unwrap(failure)))
                         : CompletableFuture.failedFuture(failure));
     }

@@ -3,6 +3,7 @@ package io.lograft.broker.remote.format;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.model.PartitionId;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +28,7 @@ public record OffsetsBackup(
             Envelope.writeList(whole, offsets, SavedOffset::write);
             if (stages.isPresent()) {
                 Envelope.writeList(whole, stages.get(), SavedStage::write);
-                Envelope.writeList(whole, leaderEpochs.entrySet(), (epoch, out) -> {
-                    Envelope.writePartition(out, epoch.getKey());
-                    out.writeInt(epoch.getValue());
-                });
+                writeEpochs(whole, leaderEpochs);
             }
         });
     }
@@ -43,12 +41,19 @@ public record OffsetsBackup(
                 in -> new OffsetsBackup(
                         Envelope.readList(in, SavedOffset::read),
                         in.available() == 0 ? Optional.empty() : Optional.of(Envelope.readList(in, SavedStage::read)),
-                        readEpochs(in)));
+                        in.available() == 0 ? new TreeMap<>() : readEpochs(in)));
     }
 
-    private static SortedMap<PartitionId, Integer> readEpochs(DataInputStream in) throws IOException {
+    static void writeEpochs(DataOutputStream whole, SortedMap<PartitionId, Integer> epochs) throws IOException {
+        Envelope.writeList(whole, epochs.entrySet(), (epoch, out) -> {
+            Envelope.writePartition(out, epoch.getKey());
+            out.writeInt(epoch.getValue());
+        });
+    }
+
+    static SortedMap<PartitionId, Integer> readEpochs(DataInputStream in) throws IOException {
         SortedMap<PartitionId, Integer> epochs = new TreeMap<>();
-        for (int count = in.available() == 0 ? 0 : in.readInt(); count > 0; count--) {
+        for (int count = in.readInt(); count > 0; count--) {
             epochs.put(Envelope.readPartition(in), in.readInt());
         }
         return epochs;

@@ -5,6 +5,7 @@ import io.lograft.model.TopicId;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -30,29 +30,43 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
      * Offsets, and where the outputs ended shortly after they were committed.
      *
      * @param ends without the partitions that were empty
+     * @param leaderEpochs of the partitions of the offsets and the ends, at that time
      */
-    public record Checkpoint(List<SavedOffset> offsets, SortedMap<PartitionId, Long> ends) {
+    public record Checkpoint(
+            List<SavedOffset> offsets,
+            SortedMap<PartitionId, Long> ends,
+            SortedMap<PartitionId, Integer> leaderEpochs) {
+        /** Of a stage that has not read or written anything. */
+        public static final Checkpoint START =
+                new Checkpoint(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
+
         /** True if these topics have uploaded all that was written to them for the records below the offsets. */
-        public boolean isCovered(Predicate<TopicId> topics, ToLongFunction<PartitionId> uploadedEnd) {
+        public boolean isCovered(Predicate<TopicId> topics, EpochEnds uploaded) {
             return ends.entrySet().stream()
                     .filter(end -> topics.test(end.getKey().topic()))
-                    .allMatch(end -> uploadedEnd.applyAsLong(end.getKey()) >= end.getValue());
+                    .allMatch(end -> endOf(end.getKey(), uploaded) >= end.getValue());
+        }
+
+        private long endOf(PartitionId partition, EpochEnds kept) {
+            return kept.of(partition, leaderEpochs.getOrDefault(partition, Integer.MAX_VALUE));
         }
     }
 
     /** The newest checkpoint for which these topics have uploaded everything. */
-    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, ToLongFunction<PartitionId> uploadedEnd) {
+    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, EpochEnds uploaded) {
         return checkpoints.reversed().stream()
-                .filter(checkpoint -> checkpoint.isCovered(topics, uploadedEnd))
+                .filter(checkpoint -> checkpoint.isCovered(topics, uploaded))
                 .findFirst();
     }
 
     /**
      * Takes these offsets back to a checkpoint. A partition that it lacks was not read yet, and gets the offset 0. If the
-     * group went further back afterwards, by a reset or a restore of its input, that offset counts. A queue's redrives go back too, so no record
-     * is left both finished and without its letter.
+     * group was reset further back afterwards, that offset counts. A queue's redrives go back too, so no record is left
+     * both finished and without its letter.
+     *
+     * @param inputs no offset passes the records that were written after a restore of its partition
      */
-    public List<SavedOffset> backTo(Checkpoint checkpoint, List<SavedOffset> offsets) {
+    public List<SavedOffset> backTo(Checkpoint checkpoint, List<SavedOffset> offsets, EpochEnds inputs) {
         Set<PartitionId> read =
                 checkpoint.offsets.stream().map(SavedOffset::partition).collect(Collectors.toSet());
         Map<PartitionId, SavedOffset> lowest = new LinkedHashMap<>();
@@ -65,8 +79,10 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
             }
         }
         for (Checkpoint since : checkpoints.subList(checkpoints.lastIndexOf(checkpoint), checkpoints.size())) {
-            since.offsets.forEach(then ->
-                    lowest.computeIfPresent(then.partition(), (id, now) -> then.offset() < now.offset() ? then : now));
+            for (SavedOffset saved : since.offsets) {
+                SavedOffset then = saved.upTo(since.endOf(saved.partition(), inputs));
+                lowest.computeIfPresent(then.partition(), (id, now) -> then.offset() < now.offset() ? then : now);
+            }
         }
         return List.copyOf(lowest.values());
     }
@@ -77,6 +93,7 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
         Envelope.writeList(whole, checkpoints, (checkpoint, out) -> {
             Envelope.writeList(out, checkpoint.offsets, SavedOffset::write);
             Envelope.writeList(out, checkpoint.ends.entrySet(), SavedStage::writeEnd);
+            OffsetsBackup.writeEpochs(out, checkpoint.leaderEpochs);
         });
     }
 
@@ -89,7 +106,10 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
         return new SavedStage(
                 Envelope.readText(whole),
                 new TreeSet<>(Envelope.readList(whole, in -> new TopicId(in.readLong(), in.readLong()))),
-                Envelope.readList(whole, in -> new Checkpoint(Envelope.readList(in, SavedOffset::read), readEnds(in))));
+                Envelope.readList(
+                        whole,
+                        in -> new Checkpoint(
+                                Envelope.readList(in, SavedOffset::read), readEnds(in), OffsetsBackup.readEpochs(in))));
     }
 
     private static SortedMap<PartitionId, Long> readEnds(DataInputStream in) throws IOException {

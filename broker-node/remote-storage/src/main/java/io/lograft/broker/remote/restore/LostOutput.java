@@ -1,9 +1,11 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.remote.format.EpochEnds;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
@@ -43,18 +45,18 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName, long wall
                 .filter(SavedOffset::isStart)
                 .filter(offset -> image.partition(offset.partition()).isPresent())
                 .toList());
+        boolean isCurrent = progress.notes().isEmpty() && isLongAfterDeletion();
         List<GroupAtRisk> atRisk = new ArrayList<>();
         for (SavedStage stage : progress.stages()) {
             List<SavedOffset> present = offsets.getOrDefault(stage.group(), List.of());
-            if (!stage.outputs().contains(topic) || (present.isEmpty() && areBackupsCurrent())) {
+            if (!stage.outputs().contains(topic) || (present.isEmpty() && isCurrent)) {
                 continue;
             }
-            Optional<List<SavedOffset>> agreed = stage.newestCovered(
-                            topic::equals, id -> image.remote().log(id).extent().endOffset())
+            Optional<List<SavedOffset>> agreed = stage.newestCovered(topic::equals, EpochEnds.uploadedIn(image))
                     // A repeated call sees the uploads and the checkpoints since the restore, which prove nothing.
                     .filter(checkpoint -> image.topic(topic).isEmpty())
-                    .map(checkpoint -> stage.backTo(checkpoint, present));
-            if (!agreed.equals(Optional.of(present)) || !areBackupsCurrent()) {
+                    .map(checkpoint -> stage.backTo(checkpoint, present, this::keptEnd));
+            if (!agreed.equals(Optional.of(present)) || !isCurrent) {
                 GroupAtRisk.Builder group = kind.toBuilder().setName(stage.group());
                 agreed.orElse(List.of())
                         .forEach(offset -> group.addRewindToBuilder()
@@ -69,7 +71,16 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName, long wall
         return atRisk;
     }
 
-    private boolean areBackupsCurrent() {
+    /** An input still has its records that are not uploaded, unless it was restored since that epoch. */
+    private long keptEnd(PartitionId input, int leaderEpoch) {
+        return image.topic(input.topic())
+                        .filter(restored -> restored.restoredEpoch() > leaderEpoch)
+                        .isPresent()
+                ? EpochEnds.uploadedIn(image).of(input, leaderEpoch)
+                : Long.MAX_VALUE;
+    }
+
+    private boolean isLongAfterDeletion() {
         DeletedTopicRecord deleted = image.remote().deletedTopics().get(topic);
         return deleted != null && deleted.deletedMs() > 0 && wallMs - deleted.deletedMs() >= BACKUP_LAG_MS;
     }

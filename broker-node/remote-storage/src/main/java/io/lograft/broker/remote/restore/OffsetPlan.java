@@ -98,12 +98,11 @@ final class OffsetPlan {
 
     /** Records of later epochs cannot have been read. They are below an offset only if the topic was restored since. */
     private long readableEnd(SavedProgress progress, SavedOffset offset) {
-        return extents.get(offset.partition())
-                .endOfEpoch(progress.leaderEpochs().getOrDefault(offset, Integer.MAX_VALUE));
+        return endOf(offset.partition(), progress.leaderEpochs().getOrDefault(offset, Integer.MAX_VALUE));
     }
 
-    private long endOf(PartitionId partition) {
-        return extents.getOrDefault(partition, RemoteExtent.NONE).endOffset();
+    private long endOf(PartitionId partition, int leaderEpoch) {
+        return extents.getOrDefault(partition, RemoteExtent.NONE).endOfEpoch(leaderEpoch);
     }
 
     /** {@code stage} is null for a group that is not known to have committed in a transaction. */
@@ -142,7 +141,7 @@ final class OffsetPlan {
 
     private List<SavedOffset> agreed(GroupAtRisk.Builder who, List<SavedOffset> offsets, SavedStage stage) {
         Optional<Checkpoint> covered = stage.newestCovered(this::isUploaded, this::endOf);
-        List<SavedOffset> agreed = covered.map(checkpoint -> stage.backTo(checkpoint, offsets).stream()
+        List<SavedOffset> agreed = covered.map(checkpoint -> stage.backTo(checkpoint, offsets, this::endOf).stream()
                         .map(this::fromStart)
                         .toList())
                 .orElse(offsets);

@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.control.TopicRules;
@@ -18,12 +19,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Restores deleted topics. That is one step in the quorum, which keeps their settings and pointers, while the
  * coordinators keep their offsets. Safe for use by several threads.
  */
 public record TopicRestore(RestoreContext context) {
+    private static final String UNKNOWN_WRITERS = "the backups cannot tell which groups wrote to it: ";
+
     /**
      * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreException#of} for its
      * failures.
@@ -37,8 +41,13 @@ public record TopicRestore(RestoreContext context) {
                     .map(TopicImage::id)
                     .filter(present -> id.equals(Optional.of(present)))
                     .orElseGet(() -> choose(before, name, id));
-            RestoreStep step =
-                    new RestoreStep.Undelete(chosen, context.random().getAsLong(), newName.equals(name) ? "" : newName);
+            RestoreStep step = new RestoreStep.Undelete(
+                    chosen,
+                    context.random().getAsLong(),
+                    newName.equals(name) ? "" : newName,
+                    before.metadataVersion() < MetadataVersion.STORED_PROCEDURES
+                            ? 0
+                            : context.clock().wallMs());
             return context.accepted(context.quorum().apply(new MetadataCommand.RestoreFromStorage(step)))
                     .thenCompose(done -> report(chosen, name, before));
         });
@@ -59,8 +68,11 @@ public record TopicRestore(RestoreContext context) {
                 .thenCombine(
                         SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.QUEUES),
                         (groups, queues) -> report.addAllGroupsAtRisk(lost.ofGroups(groups))
-                                .addAllGroupsAtRisk(lost.ofQueues(queues)))
-                .exceptionally(failure -> report.addNotes("the backups cannot tell which groups wrote to it: "
+                                .addAllGroupsAtRisk(lost.ofQueues(queues))
+                                .addAllNotes(Stream.concat(groups.notes().stream(), queues.notes().stream())
+                                        .map(why -> UNKNOWN_WRITERS + why)
+                                        .toList()))
+                .exceptionally(failure -> report.addNotes(UNKNOWN_WRITERS
                         + RestoreException.of(failure)
                                 .orElseThrow(() -> new CompletionException(failure))
                                 .getMessage()))

@@ -13,6 +13,7 @@ import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,7 @@ final class StageRestoreTest {
     private Set<TopicId> outputs = Set.of(ORDERS.topic());
     private int coordinatorEpoch;
     private long doneCount;
+    private long lostCount;
 
     @BeforeEach
     void backUp() {
@@ -53,8 +56,8 @@ final class StageRestoreTest {
                                 broker.loop(),
                                 Runnable::run),
                         () -> CompletableFuture.completedFuture(List.of(shard())),
-                        partitions ->
-                                CompletableFuture.completedFuture(Map.of(ORDERS, doneCount, INPUT, 9L, ADDED, 9L)))
+                        partitions -> CompletableFuture.completedFuture(
+                                Map.of(ORDERS, doneCount - lostCount, INPUT, 9L, ADDED, 9L)))
                 .start(1_000);
         broker.pass(3_000);
     }
@@ -73,17 +76,29 @@ final class StageRestoreTest {
     }
 
     private OffsetPlan plan(long outputEnd) {
+        return plan(uploaded(1_000), uploaded(outputEnd));
+    }
+
+    private static RemoteExtent uploaded(long end, EpochStart... epochs) {
+        return new RemoteExtent(false, 0, end, 1, 1, 1, List.of(epochs));
+    }
+
+    private OffsetPlan plan(RemoteExtent input, RemoteExtent output) {
         ClusterBackup backup =
                 ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
         RestorePlan topics = new RestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS);
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
-        extents.put(INPUT, new RemoteExtent(false, 0, 1_000, 1, 1, 1, List.of()));
-        extents.put(ORDERS, new RemoteExtent(false, 0, outputEnd, 1, 1, 1, List.of()));
+        extents.put(INPUT, input);
+        extents.put(ORDERS, output);
         return new OffsetPlan(backup, topics.topics(), extents);
     }
 
     private long restoredOffset(long outputEnd) {
-        return plan(outputEnd).groups().get("stage").getFirst().offset();
+        return offsetIn(plan(outputEnd));
+    }
+
+    private static long offsetIn(OffsetPlan plan) {
+        return plan.groups().get("stage").getFirst().offset();
     }
 
     @Test
@@ -255,9 +270,128 @@ final class StageRestoreTest {
                 .satisfies(group -> assertThat(group.getRewindToList()).isEmpty());
     }
 
+    @Test
+    void aCheckpointFromBeforeARestoreOfItsInputPassesNoLaterRecord() {
+        work(2);
+        work(2);
+        deleteAndRestoreInput();
+        work(2);
+
+        assertThat(offsetIn(plan(uploaded(1_000, restoredAt(INPUT, 1)), uploaded(4))))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void theOffsetsToRewindToPassNoRecordFromAfterARestoreOfItsInput() {
+        work(2);
+        deleteAndRestoreInput();
+        work(2);
+        broker.deleteTopic();
+
+        assertThat(restoreOutput().getGroupsAtRisk(0).getRewindToList())
+                .extracting(RewindOffset::getOffset)
+                .containsExactly(0L);
+    }
+
+    @Test
+    void recordsThatTakeTheOffsetsOfLostResultsCoverNoCheckpoint() {
+        loseTwoOfFourResults();
+
+        assertThat(offsetIn(plan(uploaded(1_000), uploaded(10, restoredAt(ORDERS, 2)))))
+                .isEqualTo(2);
+    }
+
+    /** No backup shows the rewinding, if the stage is past its former offset again by the next one. */
+    @Test
+    void whatItCommitsBeforeItCanBeRewoundIsNoCheckpoint() {
+        loseTwoOfFourResults();
+        doneCount++;
+        broker.pass(3_000);
+
+        assertThat(offsetIn(plan(uploaded(1_000), uploaded(3, restoredAt(ORDERS, 2)))))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void anHourAfterTheRestoreOfItsOutputItHasACheckpointAgainThoughItIsIdle() {
+        loseTwoOfFourResults();
+        broker.clockAheadMs = 3_600_000;
+        broker.pass(3_000);
+
+        assertThat(restoredOffset(2)).isEqualTo(4);
+    }
+
+    @Test
+    void aRestoreSaysSoIfABackupIsDamagedAndDoesNotTrustTheOneBefore() {
+        work(2);
+        work(2);
+        broker.deleteTopic();
+        broker.pass(3_000);
+        broker.clockAheadMs = 60_000;
+        broker.store.objects.get(groupBackups().getLast())[15]++;
+
+        RestoreTopicResponse report = restoreOutput();
+
+        assertThat(report.getNotesList()).singleElement().asString().contains("which groups wrote to it", "is damaged");
+        assertThat(report.getGroupsAtRiskList())
+                .extracting(GroupAtRisk::getName)
+                .containsExactly("stage");
+    }
+
+    @Test
+    void aRestoreReadsTheNewerBackupIfTheListedOnesArePrunedMeanwhile() {
+        work(2);
+        work(2);
+        broker.deleteTopic();
+        List<String> listed = groupBackups();
+        String newer = new BackupKeys.Version(BackupKeys.GROUPS.prefix("cluster") + "0/", 1, 1).key();
+        broker.store.refuses = call -> {
+            if (call.equals("get " + listed.getLast())) {
+                broker.store.objects.put(newer, broker.store.objects.get(listed.getLast()));
+                listed.forEach(broker.store.objects::remove);
+            }
+            return false;
+        };
+
+        RestoreTopicResponse report = restoreOutput();
+
+        assertThat(report.getNotesList()).isEmpty();
+        assertThat(report.getGroupsAtRiskList())
+                .extracting(GroupAtRisk::getName)
+                .containsExactly("stage");
+    }
+
+    private List<String> groupBackups() {
+        return RestoreRig.keys(broker, BackupKeys.GROUPS.prefix("cluster"), "");
+    }
+
+    private void loseTwoOfFourResults() {
+        work(2);
+        work(2);
+        broker.deleteTopic();
+        restoreOutput();
+        lostCount = 2;
+    }
+
+    /** Nothing of it is uploaded. */
+    private void deleteAndRestoreInput() {
+        broker.submit(new MetadataCommand.AlterTopic(
+                "input", new TreeMap<>(Map.of("remote.storage.enable", "true")), new TreeSet<>(), false));
+        broker.submit(new MetadataCommand.DeleteTopic("input", Optional.empty()));
+        restore("input", INPUT.topic());
+    }
+
+    private EpochStart restoredAt(PartitionId partition, long offset) {
+        return new EpochStart(
+                broker.image().topic(partition.topic()).orElseThrow().restoredEpoch(), offset);
+    }
+
     private RestoreTopicResponse restoreOutput() {
+        return restore("orders", ORDERS.topic());
+    }
+
+    private RestoreTopicResponse restore(String name, TopicId id) {
         return RestoreRig.outcome(
-                broker,
-                new TopicRestore(RestoreRig.context(broker)).restore("orders", Optional.of(ORDERS.topic()), ""));
+                broker, new TopicRestore(RestoreRig.context(broker)).restore(name, Optional.of(id), ""));
     }
 }

@@ -16,6 +16,7 @@ import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
@@ -80,16 +81,15 @@ final class BrokerRestores {
     private CompletableFuture<Map<PartitionId, Long>> highWatermarks(Set<PartitionId> partitions) {
         Map<PartitionId, Long> ends = new TreeMap<>();
         for (PartitionId partition : new TreeSet<>(partitions)) {
-            session.image()
-                    .partition(partition)
-                    .map(image -> cluster.sim().process(image.leader()))
-                    .ifPresent(leader -> {
-                        var unused = cluster.broker(leader).end(partition).thenAccept(finding -> {
-                            if (finding instanceof OffsetFinding.Found found) {
-                                ends.put(partition, found.offset());
-                            }
-                        });
-                    });
+            Optional<PartitionImage> known = session.image().partition(partition);
+            known.map(image -> cluster.sim().process(image.leader())).ifPresent(leader -> {
+                int epoch = known.orElseThrow().leaderEpoch();
+                var unused = cluster.broker(leader).end(partition, epoch).thenAccept(finding -> {
+                    if (finding instanceof OffsetFinding.Found found) {
+                        ends.put(partition, found.offset());
+                    }
+                });
+            });
         }
         CompletableFuture<Map<PartitionId, Long>> answered = new CompletableFuture<>();
         cluster.after(ANSWERS_WITHIN_MS, () -> process.serve(() -> answered.complete(new TreeMap<>(ends))));

@@ -290,8 +290,8 @@ final class CombinedBroker {
     }
 
     /** The partition's end, as a client would be told it. */
-    CompletableFuture<OffsetFinding> end(PartitionId partition) {
-        return offsets.find(new OffsetQuestion(partition, -1, new OffsetQuestion.Position.Latest()));
+    CompletableFuture<OffsetFinding> end(PartitionId partition, int leaderEpoch) {
+        return offsets.find(new OffsetQuestion(partition, leaderEpoch, new OffsetQuestion.Position.Latest()));
     }
 
     /** One call of a redrive. */
