@@ -18,9 +18,6 @@ interface CombinedPart {
     /** Starts the clients, in a new cluster or in a restored one. They finish once the cluster is healed. */
     void begin(CombinedCluster cluster);
 
-    /** The cluster has just been lost. The ledger does not know yet what its restore brings back. */
-    default void lost() {}
-
     /**
      * What the part still waits for after the faults. It is asked only while all earlier parts are at rest, and the run
      * fails with the answer if the wait takes too long.

@@ -85,7 +85,6 @@ final class CombinedRun {
     private ClusterLoss loseAndRestore() {
         ClusterLoss loss = new ClusterLoss(cluster);
         rewinds.forget();
-        parts.forEach(CombinedPart::lost);
         cluster = new CombinedCluster(this, cluster.number() + 1);
         cluster.sim().start();
         loss.restoreInto(cluster);

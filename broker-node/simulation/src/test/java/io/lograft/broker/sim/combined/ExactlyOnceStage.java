@@ -6,12 +6,10 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Reads the orders, writes a result for each, and commits its offset in the same transaction. If a restore loses results,
@@ -25,8 +23,6 @@ final class ExactlyOnceStage implements CombinedPart {
     private final boolean hasEpochs;
     /** By the id of their order. */
     private final Map<Integer, List<Result>> results = new HashMap<>();
-    /** The results that a topic's restore had lost when the whole cluster was lost, and with it a rewinding. */
-    private final Set<Result> writtenOff = new HashSet<>();
 
     private CombinedCluster cluster;
     private TransactionalClient producer;
@@ -137,14 +133,6 @@ final class ExactlyOnceStage implements CombinedPart {
     }
 
     @Override
-    public void lost() {
-        results.values().stream()
-                .flatMap(List::stream)
-                .filter(result -> run.ledger().isLostByTopicRestore(result.write()))
-                .forEach(writtenOff::add);
-    }
-
-    @Override
     public Optional<SimulationFailure> unrest() {
         if (!isEnding) {
             isEnding = true;
@@ -166,19 +154,22 @@ final class ExactlyOnceStage implements CombinedPart {
                         .filter(result -> run.ledger().survives(result.write()))
                         .toList();
                 boolean isRepeated = kept.stream().map(Result::pass).distinct().count() < kept.size();
-                if (isRepeated || (kept.isEmpty() && all.stream().noneMatch(this::isGivenUp))) {
+                if (isRepeated || (kept.isEmpty() && all.stream().noneMatch(this::mayStandInstead))) {
                     throw Invariant.EXACTLY_ONCE.broken(order + " has " + all);
                 }
             }
         }
     }
 
-    /** An operator who has replaced the topic of the results does not want the former ones again. */
-    private boolean isGivenUp(Result result) {
+    /**
+     * An operator who has replaced the topic of the results does not want the former ones again. And a cluster's restore
+     * may bring back a result that the ledger counts as lost.
+     */
+    private boolean mayStandInstead(Result result) {
         TopicId present =
                 cluster.image().topic(CombinedTopics.RESULTS).orElseThrow().id();
         return mayBeCommitted(result)
-                && (writtenOff.contains(result)
+                && (result.write().mayBeRevived
                         || !result.write().partition.id().topic().equals(present));
     }
 }

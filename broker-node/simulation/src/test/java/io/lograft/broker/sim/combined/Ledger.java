@@ -32,7 +32,7 @@ final class Ledger {
     private final Set<TopicId> forfeited = new HashSet<>();
 
     /** The leader epochs from this one on continue at the end. */
-    private record Cut(int leaderEpoch, long end, boolean isOfCluster) {
+    private record Cut(int leaderEpoch, long end) {
         boolean spares(long offset, int epoch) {
             return epoch >= leaderEpoch || offset < end;
         }
@@ -127,12 +127,7 @@ final class Ledger {
                 int epoch = now.partition(partition).orElseThrow().leaderEpoch();
                 if (isBack) {
                     requireUploads(partition, end);
-                    cut(
-                            partition,
-                            new Cut(
-                                    epoch,
-                                    withoutRevived(partition, extent),
-                                    now.remote().isBeingRestored()));
+                    cut(partition, new Cut(epoch, withoutRevived(partition, extent)));
                 } else if (end > history(partition).uploadedEnd) {
                     run.tally().count(Tally.Event.UPLOAD_COMMITTED);
                 }
@@ -159,13 +154,16 @@ final class Ledger {
         History history = history(partition);
         int lastEpoch =
                 extent.epochs().isEmpty() ? -1 : extent.epochs().getLast().epoch();
-        long end = history.cuts.stream()
+        List<Cut> later = history.cuts.stream()
                 .filter(cut -> cut.leaderEpoch() > lastEpoch)
-                .mapToLong(Cut::end)
-                .reduce(extent.endOffset(), Math::min);
+                .toList();
+        long end = later.stream().mapToLong(Cut::end).reduce(extent.endOffset(), Math::min);
+        // The answer to a retry has the epoch of its leader, which may be later than the record's.
         history.writes.stream()
+                .filter(write -> end < extent.endOffset()
+                        && write.leaderEpoch < later.getFirst().leaderEpoch())
                 .filter(write -> write.offset < 0 || (write.offset >= end && write.offset < extent.endOffset()))
-                .forEach(write -> write.mayBeRevived |= end < extent.endOffset() && write.leaderEpoch <= lastEpoch);
+                .forEach(write -> write.mayBeRevived = true);
         return end;
     }
 
@@ -240,13 +238,6 @@ final class Ledger {
 
     boolean mayBePresent(Write write) {
         return write.mayBeRevived || survives(write);
-    }
-
-    boolean isLostByTopicRestore(Write write) {
-        return history(write.partition.id()).cuts.stream()
-                .filter(cut -> write.offset >= 0 && !cut.spares(write.offset, write.leaderEpoch))
-                .limit(1)
-                .anyMatch(cut -> !cut.isOfCluster());
     }
 
     /** What the restores since have left of the records below an offset. */
