@@ -25,14 +25,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Add the users of a Kafka broker's JAAS entries, such as user_alice=\"secret\".",
-            "Super users, blocked users and users who have a password already, are skipped."
+            "Add the users of a Kafka broker's JAAS entries, such as user_alice=\"secret\", and those of Bitnami's"
+                    + " KAFKA_CLIENT_USERS.",
+            "Super users, blocked users and users who have a password already are skipped."
         },
         footer = {
             "",
             "Examples:",
             "  lograft security user import kafka_server_jaas.conf",
-            "  lograft security user import server.properties --dry-run"
+            "  lograft security user import compose.yaml --dry-run"
         })
 final class ImportUsersCommand extends SecurityVerb {
     private static final int FILE_BYTES_MAX = 4 << 20;
@@ -44,7 +45,7 @@ final class ImportUsersCommand extends SecurityVerb {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "A JAAS file, or a file of settings or variables with sasl.jaas.config.")
+            description = "A JAAS file, a server.properties, a file of variables or a Compose file.")
     private Path file;
 
     @Option(names = "--dry-run", description = "Only show what would be added.")
@@ -63,7 +64,7 @@ final class ImportUsersCommand extends SecurityVerb {
             } else if (blocked.contains(new BlockedUser(user))) {
                 result.skipped().add(new Skipped(user, "is blocked"));
             } else if (isSuperUser(user)) {
-                result.skipped().add(new Skipped(user, "is a super user here; use \"lograft security user add\""));
+                result.skipped().add(new Skipped(user, "is a super user here. Use \"lograft security user add\"."));
             } else {
                 if (!isDryRun) {
                     access().setPassword(user, password);
@@ -90,7 +91,7 @@ final class ImportUsersCommand extends SecurityVerb {
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new IllegalArgumentException("it has more than " + FILE_BYTES_MAX + " bytes");
             }
-            return JaasUsers.in(SettingsText.lenient(bytes));
+            return KafkaUsers.in(SettingsText.lenient(bytes));
         } catch (IllegalArgumentException unusable) {
             throw new CliFailure("INVALID_CONFIG", file + " cannot be imported: " + unusable.getMessage());
         }

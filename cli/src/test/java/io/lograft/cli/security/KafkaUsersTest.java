@@ -9,10 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class JaasUsersTest {
+class KafkaUsersTest {
     @Test
     void aJaasFileGivesTheUsersOfPlainOnly() {
-        assertThat(JaasUsers.in("""
+        assertThat(KafkaUsers.in("""
                         // user_old="gone"
                         KafkaServer {
                             org.apache.kafka.common.security.plain.PlainLoginModule required
@@ -26,12 +26,67 @@ class JaasUsersTest {
 
     @Test
     void soDoSettingsAndVariables() {
-        assertThat(JaasUsers.in("""
+        assertThat(KafkaUsers.in("""
                         node.id=1
                         listener.name.inside.plain.sasl.jaas.config=a.PlainLoginModule required \\
                             user_alice="one";
                         KAFKA_LISTENER_NAME_OUTSIDE_PLAIN_SASL_JAAS_CONFIG='a.PlainLoginModule required user_alice="one" user_bob="two";'
                         """)).isEqualTo(Map.of("alice", "one", "bob", "two"));
+    }
+
+    @Test
+    void aComposeFileGivesTheUsersOfAllItsServices() {
+        assertThat(KafkaUsers.in("""
+                        services:
+                          one:
+                            environment:
+                              - KAFKA_CLIENT_USERS=alice,bob # the shop's
+                              # - KAFKA_CLIENT_PASSWORDS=former,former
+                              - "KAFKA_CLIENT_PASSWORDS=pa$$word;b#2"
+
+                              - KAFKA_SASL_JAAS_CONFIG=a.PlainLoginModule required
+                                  user_carol="it's #3"; # since May
+                          two:
+                            environment:
+                              KAFKA_CLIENT_USERS: dave
+                              KAFKA_CLIENT_PASSWORDS: 'it''s'
+                              KAFKA_OPTS: *shared
+                              KAFKA_LISTENER_NAME_IN_PLAIN_SASL_JAAS_CONFIG: |
+                                a.PlainLoginModule required \\
+                                user_erin="five"
+                                user_frank="six";
+                            ports: [9092]
+                        """))
+                .isEqualTo(Map.of(
+                        "alice", "pa$word", "bob", "b#2", "carol", "it's #3", "dave", "it's", "erin", "five", "frank",
+                        "six"));
+    }
+
+    @Test
+    void bitnamisVariablesPairUsersAndPasswordsByTheirOrder() {
+        assertThat(KafkaUsers.in("""
+                        KAFKA_CLIENT_USERS=former
+                        export KAFKA_CLIENT_USERS='alice bob' # the last line counts
+                        export KAFKA_CLIENT_PASSWORDS="a\\b,
+                            \\$b"
+                        """)).isEqualTo(Map.of("alice", "a\\b", "bob", "$b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            - KAFKA_CLIENT_PASSWORDS=s3cret,more          | one password for each user
+            - KAFKA_CLIENT_PASSWORDS_FILE=/s3cret         | one password for each user
+            - KAFKA_CLIENT_PASSWORDS=s3cret$word          | has a placeholder
+            KAFKA_CLIENT_PASSWORDS: ${SECRET:-s3cret}     | has a placeholder
+            KAFKA_CLIENT_PASSWORDS="$s3cret"              | has a placeholder
+            export KAFKA_CLIENT_PASSWORDS=$s3cret         | has a placeholder
+            KAFKA_CLIENT_PASSWORDS: *s3cret               | an anchor
+            KAFKA_CLIENT_PASSWORDS: "s3cret               | an unclosed quote
+            """)
+    void aPasswordIsNotGuessed(String line, String reason) {
+        assertThatThrownBy(() -> KafkaUsers.in("- KAFKA_CLIENT_USERS=alice\n" + line))
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("s3cret");
     }
 
     /** The password has one backslash, which JAAS writes twice. Only double quotes and properties double it again. */
@@ -41,10 +96,12 @@ class JaasUsersTest {
                 "KAFKA_SASL_JAAS_CONFIG=a.PlainLoginModule required user_a=\"x\\\\by\";",
                 "export KAFKA_SASL_JAAS_CONFIG='a.PlainLoginModule required user_a=\"x\\\\by\";'",
                 "export KAFKA_SASL_JAAS_CONFIG=\"a.PlainLoginModule required user_a=\\\"x\\\\\\\\by\\\";\"",
+                "- KAFKA_SASL_JAAS_CONFIG=a.PlainLoginModule required user_a=\"x\\\\by\";",
+                "KAFKA_SASL_JAAS_CONFIG: \"a.PlainLoginModule required user_a=\\\"x\\\\\\\\by\\\";\"",
                 "sasl.jaas.config=a.PlainLoginModule required user_a=\"x\\\\\\\\by\";"
             })
     void aBackslashMeansWhatItMeansToTheFilesReader(String line) {
-        assertThat(JaasUsers.in(line + "\r\n")).isEqualTo(Map.of("a", "x\\by"));
+        assertThat(KafkaUsers.in(line + "\r\n")).isEqualTo(Map.of("a", "x\\by"));
     }
 
     @ParameterizedTest
@@ -58,7 +115,7 @@ class JaasUsersTest {
             A { a.PlainLoginModule required user_a="s3cret"; a.PlainLoginModule required user_a="x"; }; | different passwords
             """)
     void whatCannotBeImportedIsNamedWithoutItsPassword(String text, String reason) {
-        assertThatThrownBy(() -> JaasUsers.in(text))
+        assertThatThrownBy(() -> KafkaUsers.in(text))
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("s3cret");
     }
