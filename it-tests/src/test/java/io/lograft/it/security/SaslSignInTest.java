@@ -159,7 +159,7 @@ class SaslSignInTest {
 
         assertThat(cluster.written("strict")).containsExactly("over TLS", "over TLS");
         cluster.awaitWarning("sasl.plaintext.listeners does not name this listener");
-        cluster.awaitWarning("PLAIN is served over TLS only, as sasl.plaintext.mechanisms does not name it");
+        cluster.awaitWarning("PLAIN is not served without TLS, as sasl.plaintext.mechanisms does not name it");
         cluster.awaitWarning("Kafka clients may sign in without TLS at");
     }
 

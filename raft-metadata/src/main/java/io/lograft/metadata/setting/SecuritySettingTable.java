@@ -8,6 +8,9 @@ import static io.lograft.metadata.setting.AllowedValues.text;
 public final class SecuritySettingTable {
     static final SettingRows ROWS = new SettingRows(SettingSection.SECURITY);
 
+    private static final String MECHANISMS =
+            "SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, PLAIN or OAUTHBEARER, several with commas";
+
     public static final Setting<String> SECURITY_DIR = ROWS.broker("security.dir", text("a directory"))
             .described("This broker's directory from \"lograft security init\", with ca.crt, tls.crt and tls.key. The"
                     + " broker reloads renewed files without a restart.");
@@ -54,14 +57,18 @@ public final class SecuritySettingTable {
             .byDefault("sub")
             .described("The claim of a token that names the user.");
 
+    public static final Setting<String> TLS_MECHANISMS = ROWS.broker("sasl.tls.mechanisms", list(MECHANISMS))
+            .byDefault("SCRAM-SHA-256,SCRAM-SHA-512,GSSAPI,PLAIN,OAUTHBEARER")
+            .described("The mechanisms that Kafka listeners accept over TLS (SASL_SSL). A mechanism that a listener"
+                    + " accepts without TLS works there over TLS too. Certificates, gRPC and HTTP are not affected.");
+
     public static final Setting<String> PLAINTEXT_LISTENERS = ROWS.broker(
                     "sasl.plaintext.listeners", list("names from kafka.listener.names, or ports, several with commas"))
             .described("The Kafka listeners at which clients may sign in without TLS (SASL_PLAINTEXT). Their records"
                     + " cross the network unencrypted. These listeners still accept TLS too.");
 
     public static final Setting<String> PLAINTEXT_MECHANISMS = ROWS.broker(
-                    "sasl.plaintext.mechanisms",
-                    list("SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI, PLAIN or OAUTHBEARER, several with commas"))
+                    "sasl.plaintext.mechanisms", list(MECHANISMS))
             .byDefault("SCRAM-SHA-256,SCRAM-SHA-512,GSSAPI")
             .described("The mechanisms that those listeners accept without TLS. PLAIN and OAUTHBEARER send the secret"
                     + " itself, so anyone who reads the traffic can sign in with it, also to gRPC and the console.");

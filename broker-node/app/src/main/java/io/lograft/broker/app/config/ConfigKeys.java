@@ -66,6 +66,7 @@ final class ConfigKeys {
             SecurityKeys.AUDIT_FILE,
             SecurityKeys.TOKEN_KEYS,
             SecurityKeys.TOKEN_AUDIENCES,
+            SaslKeys.TLS_MECHANISMS,
             SaslKeys.LISTENERS,
             SaslKeys.MECHANISMS,
             SaslKeys.KEYTAB,

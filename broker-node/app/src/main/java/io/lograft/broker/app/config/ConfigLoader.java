@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  * values.
  */
 public final class ConfigLoader {
-    static final String ENVIRONMENT_PREFIX = "LOGRAFT_";
+    private static final String ENVIRONMENT_PREFIX = "LOGRAFT_";
 
     /** Variables that are not configuration keys: they steer the launcher and the commands. */
     private static final Set<String> OTHER_VARIABLES = Set.of(
@@ -161,6 +161,10 @@ public final class ConfigLoader {
         lines.stream()
                 .filter(line -> line.waivedBy().filter(settings::containsKey).isEmpty())
                 .forEach(line -> faults.add(line.fault(origin)));
+    }
+
+    static String variableOf(String key) {
+        return ENVIRONMENT_PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_');
     }
 
     static boolean isPath(String key) {

@@ -225,7 +225,7 @@ final class KafkaAddresses {
         return text.toUpperCase(Locale.ROOT);
     }
 
-    /** {@link KafkaSasl} judges the listeners with SASL. */
+    /** {@link KafkaSecurity} judges the listeners with SASL. */
     private void checkProtocol(String name) {
         String protocol = new ListenerProtocols(kafka).of(name);
         if (!protocol.equals(ListenerProtocols.PLAINTEXT) && !ListenerProtocols.isSasl(protocol)) {

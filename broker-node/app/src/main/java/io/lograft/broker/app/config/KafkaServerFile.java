@@ -107,8 +107,8 @@ public record KafkaServerFile(
             throws ConfigException {
         List<String> notes = new ArrayList<>();
         Map<String, String> kafka = asMeant(written, origin, notes);
-        KafkaSasl.Outcome sasl = KafkaSasl.translate(kafka);
-        kafka.keySet().removeIf(name -> sasl.read().contains(name) && !ConfigKeys.ALL.containsKey(name));
+        KafkaSecurity.Outcome security = KafkaSecurity.translate(kafka);
+        kafka.keySet().removeIf(name -> security.read().contains(name) && !ConfigKeys.ALL.containsKey(name));
         checkPromises(kafka, origin);
         if (kafka.containsKey("node.id")
                 && !kafka.get("node.id")
@@ -124,11 +124,10 @@ public record KafkaServerFile(
                 });
         rest.takeTopicKeys();
         SortedMap<String, String> settings = rest.settings;
-        // The rules for users' names may have been read from a listener's own settings, which win over the broker's in
-        // Kafka.
-        sasl.settings()
+        // A value may have been read from a listener's own settings, which win over the broker's in Kafka.
+        security.settings()
                 .forEach((key, value) -> settings.merge(
-                        key, value, (given, derived) -> KafkaSasl.USER_NAMING.contains(key) ? derived : given));
+                        key, value, (given, derived) -> KafkaSecurity.SAME_NAMES.contains(key) ? derived : given));
         // Kafka has its metadata among the logs, unless told otherwise.
         Optional.ofNullable(settings.get(DIRECTORIES))
                 .ifPresent(logs -> settings.putIfAbsent(METADATA, firstDirectory(logs, machine)));
@@ -144,9 +143,9 @@ public record KafkaServerFile(
         } catch (IllegalArgumentException wrong) {
             throw new ConfigException(origin + ": " + wrong.getMessage());
         }
-        notes.addAll(sasl.notes());
+        notes.addAll(security.notes());
         notes.addAll(rest.notes());
-        return new KafkaServerFile(settings, notes, sasl.unkept(), origin, Set.of());
+        return new KafkaServerFile(settings, notes, security.unkept(), origin, Set.of());
     }
 
     /** Without quotes and comments. Paths keep them, as the loader decides by the disk what they mean. */

@@ -120,7 +120,8 @@ final class KafkaSettings {
                     RemoteSettingTable.REMOTE_STORAGE.topicKey()),
             missing(
                     "sasl.kerberos.keytab turns on Kerberos, \"lograft security user import\" takes the users of a JAAS"
-                            + " entry, and sasl.plaintext.listeners allows SASL without TLS; see docs/operations/sasl.md",
+                            + " entry, sasl.tls.mechanisms limits the mechanisms, and sasl.plaintext.listeners allows SASL"
+                            + " without TLS; see docs/operations/sasl.md",
                     Set.of(),
                     "sasl.enabled.mechanisms",
                     "sasl.jaas.config",

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The settings in the variables of Kafka's images, {@code KAFKA_NUM_PARTITIONS} or {@code KAFKA_CFG_NUM_PARTITIONS}.
@@ -75,11 +76,20 @@ record KafkaVariables(
                     + OperationsSettingTable.READS_KAFKA_VARIABLES.key() + "=true";
             return new KafkaVariables(new TreeMap<>(), List.of(note), List.of(), false);
         }
-        boolean setsAddresses = KafkaAddresses.KEYS.stream().noneMatch(own::containsKey)
-                && OF_A_BROKER.stream().anyMatch(kafka::containsKey);
-        // Without these, a listener with Kerberos or tokens would give its clients other names than Kafka does.
-        Set<String> ofListeners =
-                setsAddresses && new ListenerProtocols(kafka).hasSasl() ? KafkaSasl.USER_NAMING : Set.of();
+        boolean isBroker = OF_A_BROKER.stream().anyMatch(kafka::containsKey);
+        boolean setsAddresses = isBroker && ownAddresses(own).isEmpty();
+        List<String> notes = new ArrayList<>();
+        if (isBroker && !setsAddresses && protocols(kafka).asksForSecurity()) {
+            notes.add(overruleSecureListeners(kafka, own));
+        }
+        boolean hasSasl = setsAddresses && protocols(kafka).hasSasl();
+        if (hasSasl) {
+            BitnamiSasl bitnami = new BitnamiSasl(environment);
+            bitnami.settings().forEach(kafka::putIfAbsent);
+            notes.addAll(bitnami.notes());
+        }
+        // Without these, the clients of a listener with SASL would have other names or rights than in Kafka.
+        Set<String> ofListeners = hasSasl ? KafkaSecurity.SAME_NAMES : Set.of();
         List<String> ignored = kafka.keySet().stream()
                 .filter(name -> KafkaAddresses.SETTINGS.contains(name)
                         ? !setsAddresses
@@ -89,22 +99,52 @@ record KafkaVariables(
                                 // Data must not be left behind because a variable names another directory.
                                 || (hasData && ConfigLoader.isPath(keyOf(name))))
                 .toList();
-        return translate(kafka, ignored, own, setsAddresses, machine);
-    }
-
-    private static KafkaVariables translate(
-            Map<String, String> kafka,
-            List<String> ignored,
-            Map<String, String> own,
-            boolean setsAddresses,
-            OwnMachine machine)
-            throws ConfigException {
         ignored.forEach(kafka::remove);
-        List<String> notes = new ArrayList<>();
         if (!ignored.isEmpty()) {
             notes.add("ignored in " + ORIGIN + ", as Lograft's own settings or existing data override them, or they are"
                     + " about a client, a topic or security: " + String.join(", ", ignored));
         }
+        return translate(kafka, notes, own, setsAddresses, machine);
+    }
+
+    private static List<String> ownAddresses(Map<String, String> own) {
+        return KafkaAddresses.KEYS.stream().filter(own::containsKey).sorted().toList();
+    }
+
+    private static ListenerProtocols protocols(Map<String, String> kafka) {
+        Map<String, String> unquoted = new TreeMap<>(kafka);
+        unquoted.replaceAll((name, value) -> WrittenValue.plain(value));
+        return new ListenerProtocols(unquoted);
+    }
+
+    /**
+     * An address in Lograft's form overrides listeners that ask for TLS or SASL. That must not leave the broker open. A
+     * secure broker starts, as it did in version 0.3.0, unless an authorizer shows that the variables are meant to secure it.
+     *
+     * @return a note for the operator
+     */
+    private static String overruleSecureListeners(Map<String, String> kafka, Map<String, String> own)
+            throws ConfigException {
+        String line = protocols(kafka).line();
+        String addresses = ownAddresses(own).stream()
+                .map(key -> key + " (" + ConfigLoader.variableOf(key) + ")")
+                .collect(Collectors.joining(", "));
+        String cure = "its TLS and SASL would be ignored beside Lograft's own " + addresses + "; write all addresses as"
+                + " KAFKA_ variables, or remove those variables and set security.dir (docs/operations/sasl.md)";
+        if (!own.containsKey(SecurityKeys.DIRECTORY.key()) || kafka.containsKey(KafkaSecurity.AUTHORIZER)) {
+            throw new ConfigException(List.of(new UnkeptLine(line, cure, Optional.empty()).fault(ORIGIN)));
+        }
+        return line + " from " + ORIGIN + " is ignored beside Lograft's own " + addresses
+                + ", so only Lograft's settings say how clients sign in";
+    }
+
+    private static KafkaVariables translate(
+            Map<String, String> kafka,
+            List<String> notes,
+            Map<String, String> own,
+            boolean setsAddresses,
+            OwnMachine machine)
+            throws ConfigException {
         if (kafka.isEmpty()) {
             return new KafkaVariables(new TreeMap<>(), notes, List.of(), false);
         }
@@ -167,7 +207,7 @@ record KafkaVariables(
         return own.containsKey(key) || own.containsKey(key.replaceFirst("\\.ms$", ".hours"));
     }
 
-    /** Only Lograft's own sources decide who has access, and how. */
+    /** Unless the variables open a listener with SASL, only Lograft's own sources decide who has access. */
     private static boolean isAboutSecurity(String name) {
         Setting<?> setting = ConfigKeys.ALL.get(name);
         return setting != null && setting.section() == SettingSection.SECURITY;

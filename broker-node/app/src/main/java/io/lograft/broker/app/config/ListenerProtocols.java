@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The security protocol of each listener of a Kafka broker. Names and protocols are in capitals. Pure. */
@@ -12,6 +13,8 @@ final class ListenerProtocols {
     static final String PLAINTEXT = "PLAINTEXT";
     static final String SASL_PLAINTEXT = "SASL_PLAINTEXT";
     static final String SASL_SSL = "SASL_SSL";
+
+    private static final String MAP = "listener.security.protocol.map";
 
     private final Map<String, String> kafka;
 
@@ -21,20 +24,34 @@ final class ListenerProtocols {
     }
 
     String of(String listener) {
-        return words("listener.security.protocol.map", "").stream()
+        return mapped(listener).orElse(isController(listener) || listener.equals("KAFKA") ? PLAINTEXT : listener);
+    }
+
+    private Optional<String> mapped(String listener) {
+        return words(MAP, "").stream()
                 .filter(entry -> entry.startsWith(listener + ":"))
                 .map(entry -> entry.substring(listener.length() + 1))
-                .findFirst()
-                .orElse(isController(listener) || listener.equals("KAFKA") ? PLAINTEXT : listener);
+                .findFirst();
     }
 
     boolean isController(String listener) {
         return words("controller.listener.names", "CONTROLLER").contains(listener);
     }
 
-    /** True for the listener by which Kafka's brokers reach each other. */
-    boolean isBetweenBrokers(String listener) {
-        return words("inter.broker.listener.name", "").contains(listener);
+    /** The listeners with this protocol, except those of controllers. */
+    List<String> forClients(String protocol) {
+        return all().keySet().stream()
+                .filter(listener -> !isController(listener) && of(listener).equals(protocol))
+                .toList();
+    }
+
+    /** The line that names the listeners, for messages. */
+    String line() {
+        return Stream.of("listeners", NetworkSettingTable.ADVERTISED_LISTENERS.key(), MAP)
+                .filter(kafka::containsKey)
+                .map(name -> name + "=" + kafka.get(name))
+                .findFirst()
+                .orElse("listeners (not set)");
     }
 
     /**
@@ -54,6 +71,13 @@ final class ListenerProtocols {
 
     boolean hasSasl() {
         return all().values().stream().anyMatch(ListenerProtocols::isSasl);
+    }
+
+    /** True if a listener has TLS or SASL. A controller's listener that is named like a protocol has that one too. */
+    boolean asksForSecurity() {
+        return all().keySet().stream()
+                .map(listener -> mapped(listener).orElse(listener))
+                .anyMatch(protocol -> protocol.equals("SSL") || isSasl(protocol));
     }
 
     static boolean isSasl(String protocol) {

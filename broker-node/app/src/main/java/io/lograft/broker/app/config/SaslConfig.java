@@ -4,11 +4,14 @@ import io.lograft.broker.access.login.PlaintextSasl;
 import io.lograft.broker.access.login.TicketNames;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The ways to sign in that only Kafka's protocol has.
  *
+ * @param overTls the mechanisms that may be used over TLS
  * @param keytab empty without Kerberos
  * @param service the first component of the broker's Kerberos principals
  */
-public record SaslConfig(PlaintextSasl plaintext, Optional<Path> keytab, String service, TicketNames names) {}
+public record SaslConfig(
+        Set<String> overTls, PlaintextSasl plaintext, Optional<Path> keytab, String service, TicketNames names) {}

@@ -1,6 +1,5 @@
 package io.lograft.broker.app.config;
 
-import io.lograft.access.Scram;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.access.login.PlaintextSasl;
@@ -13,13 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** Reads the settings of SASL without TLS, and of Kerberos. */
+/** Reads the settings that say which SASL mechanisms are accepted where, and those of Kerberos. */
 final class SaslKeys {
     static final Setting<List<String>> LISTENERS = SecuritySettingTable.PLAINTEXT_LISTENERS.readAs(SaslKeys::words);
     static final Setting<Set<String>> MECHANISMS =
             SecuritySettingTable.PLAINTEXT_MECHANISMS.readAs(SaslKeys::mechanisms);
+    static final Setting<Set<String>> TLS_MECHANISMS = SecuritySettingTable.TLS_MECHANISMS.readAs(SaslKeys::mechanisms);
     static final Setting<Path> KEYTAB = SecuritySettingTable.KERBEROS_KEYTAB.readAs(Path::of);
     static final Setting<KerberosRules> RULES = SecuritySettingTable.KERBEROS_RULES.readAs(KerberosRules::parse);
 
@@ -42,6 +41,7 @@ final class SaslKeys {
             listeners.addAll(named);
         }
         return new SaslConfig(
+                settings.value(TLS_MECHANISMS),
                 new PlaintextSasl(listeners, settings.value(MECHANISMS)),
                 settings.optional(KEYTAB),
                 settings.value(SecuritySettingTable.KERBEROS_SERVICE),
@@ -67,9 +67,7 @@ final class SaslKeys {
     }
 
     static boolean isMechanism(String word) {
-        return word.equals(Mechanisms.GSSAPI)
-                || Mechanisms.sendsSecret(word)
-                || Stream.of(Scram.values()).anyMatch(scram -> scram.mechanism().equals(word));
+        return Mechanisms.ALL.contains(word);
     }
 
     private static Set<String> mechanisms(String text) {

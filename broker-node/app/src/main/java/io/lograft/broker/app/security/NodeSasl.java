@@ -42,7 +42,7 @@ final class NodeSasl {
                 .toList();
         keytab =
                 sasl.keytab().isPresent() ? Optional.of(new KeytabFile(sasl, hosts, passwordWorker)) : Optional.empty();
-        mechanisms = new Mechanisms(logins, keytab.map(KeytabFile::kerberos), sasl.plaintext());
+        mechanisms = new Mechanisms(logins, keytab.map(KeytabFile::kerberos), sasl.overTls(), sasl.plaintext());
         warnOfPlaintext(sasl.plaintext(), listeners);
     }
 

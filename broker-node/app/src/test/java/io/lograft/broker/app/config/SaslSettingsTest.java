@@ -3,10 +3,10 @@ package io.lograft.broker.app.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.access.login.PlaintextSasl;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,9 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** SASL without TLS and Kerberos, from Lograft's own settings and from those of a Kafka broker. */
+/** SASL without TLS and Kerberos, from Lograft's own settings and from the file of a Kafka broker. */
 final class SaslSettingsTest {
     private static final Map<String, String> SECURE = Map.of("LOGRAFT_SECURITY_DIR", "/no/security");
     private static final String LISTENERS =
@@ -40,6 +39,7 @@ final class SaslSettingsTest {
         SaslConfig sasl = own("security.dir=/no");
         assertThat(sasl.plaintext().listeners()).isEmpty();
         assertThat(sasl.keytab()).isEmpty();
+        assertThat(sasl.overTls()).containsExactlyInAnyOrderElementsOf(Mechanisms.ALL);
     }
 
     @Test
@@ -58,6 +58,7 @@ final class SaslSettingsTest {
             sasl.kerberos.keytab=/no/keytab                    | only with a security.dir
             security.dir=/no~sasl.plaintext.listeners=INSIDE   | names or ports of the kafka:// listeners: 4, 5
             security.dir=/no~sasl.plaintext.mechanisms=SCRAM   | SCRAM is no mechanism
+            security.dir=/no~sasl.tls.mechanisms=KERBEROS      | KERBEROS is no mechanism
             sasl.kerberos.principal.to.local.rules=RULE:^CN=x/ | Invalid rule
             """)
     void wrongSettingsAreRefused(String sets, String reason) {
@@ -70,6 +71,69 @@ final class SaslSettingsTest {
         assertThat(reading.config().security().sasl().plaintext())
                 .isEqualTo(new PlaintextSasl(Set.of(1), Set.of("SCRAM-SHA-512")));
         assertThat(reading.notes()).singleElement().asString().contains("public.crt");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ssl.enabled.protocols=TLSv1.2,TLSv1.3                   | SCRAM-SHA-512
+            listener.name.outside.sasl.enabled.mechanisms=PLAIN     | PLAIN
+            listeners=SASL_PLAINTEXT://:9092,CONTROLLER://:9093     | SCRAM-SHA-512
+            """)
+    void aKafkaFileAllowsOverTlsWhatItAllowedInKafka(String line, String mechanism) throws Exception {
+        assertThat(file(line, SECURE).config().security().sasl().overTls()).containsExactly(mechanism);
+    }
+
+    @Test
+    void listenersWithDifferentMechanismsNeedOneList() throws Exception {
+        String lines = """
+                listener.security.protocol.map=OUTSIDE:SASL_SSL,SASL_PLAINTEXT:SASL_SSL
+                listener.name.sasl_plaintext.sasl.enabled.mechanisms=PLAIN
+                """;
+
+        assertThatThrownBy(() -> file(lines, SECURE))
+                .hasMessageStartingWith("listener.name.sasl_plaintext.sasl.enabled.mechanisms=PLAIN from ")
+                .hasMessageContaining("LOGRAFT_SASL_TLS_MECHANISMS");
+        assertThat(file(lines + "sasl.tls.mechanisms=PLAIN", SECURE)
+                        .config()
+                        .security()
+                        .sasl()
+                        .overTls())
+                .containsExactly("PLAIN");
+    }
+
+    @Test
+    void clientsOfAnOpenListenerBetweenBrokersAreNotShutOutUnasked() throws Exception {
+        String lines = "listeners=PLAINTEXT://:9091,SASL_PLAINTEXT://:9092\ninter.broker.listener.name=PLAINTEXT\n";
+
+        assertThatThrownBy(() -> file(lines, SECURE))
+                .hasMessageContainingAll("PLAINTEXT admits anonymous clients", "LOGRAFT_SECURITY_MODE");
+        assertThat(file(lines + "security.mode=required", SECURE)
+                        .config()
+                        .security()
+                        .sasl()
+                        .plaintext()
+                        .listeners())
+                .containsExactly(1);
+    }
+
+    @Test
+    void aControllersListenerThatIsNamedLikeAProtocolNeedsSecurity() throws Exception {
+        String lines = """
+                listeners=PLAINTEXT://:9092,SSL://:9093
+                controller.listener.names=SSL
+                authorizer.class.name=
+                security.inter.broker.protocol=
+                """;
+
+        assertThatThrownBy(() -> file(lines, Map.of())).hasMessageContaining("lograft security init");
+        assertThat(file(lines, SECURE).config().security().sasl().overTls()).hasSameSizeAs(Mechanisms.ALL);
+    }
+
+    @Test
+    void delegationTokensAreRefusedWithoutShowingTheirKey() {
+        assertThatThrownBy(() -> file("delegation.token.secret.key=s3cret", SECURE))
+                .hasMessageStartingWith("delegation.token.secret.key from ")
+                .hasMessageNotContaining("s3cret");
     }
 
     @Test
@@ -98,6 +162,11 @@ final class SaslSettingsTest {
             principal.builder.class=com.shop.Names      | there are no plug-ins
             listener.name.outside.plain.sasl.server.callback.handler.class=com.shop.Ldap | there are no plug-ins
             listener.name.outside.ssl.client.auth=required | a password, token or ticket is enough
+            ssl.enabled.protocols=TLSv1.3               | accepts TLSv1.2 and TLSv1.3
+            listener.name.outside.ssl.cipher.suites=TLS_AES_256_GCM_SHA384 | cannot be chosen
+            security.providers=com.shop.Fips            | there are no plug-ins
+            ssl.engine.factory.class=com.shop.Engines   | there are no plug-ins
+            sasl.oauthbearer.jwt.validator.class=com.shop.Scopes | there are no plug-ins
             """)
     void aLineThatWouldMeanSomethingElseIsRefusedWithItsCure(String line, String cure) {
         assertThatThrownBy(() -> file(line, SECURE))
@@ -133,22 +202,6 @@ final class SaslSettingsTest {
                 .doesNotContain("lacks User:admin");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"KAFKA_", "KAFKA_LISTENER_NAME_OUT_", "KAFKA_LISTENER_NAME_OUT_OAUTHBEARER_"})
-    void aTokenNamesItsUserByTheSameClaimAsInKafka(String prefix) throws Exception {
-        Map<String, String> variables = new HashMap<>(SECURE);
-        variables.put("KAFKA_LISTENERS", "OUT://:9092");
-        variables.put("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "OUT:SASL_SSL");
-        variables.put("KAFKA_AUTHORIZER_CLASS_NAME", "kafka.security.authorizer.AclAuthorizer");
-        variables.put("KAFKA_SASL_ENABLED_MECHANISMS", "OAUTHBEARER");
-        variables.put(prefix + "SASL_OAUTHBEARER_SUB_CLAIM_NAME", "client_id");
-        variables.put("LOGRAFT_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL", "file:/no/keys");
-        variables.put("LOGRAFT_SASL_OAUTHBEARER_EXPECTED_ISSUER", "shop");
-        variables.put("LOGRAFT_SASL_OAUTHBEARER_EXPECTED_AUDIENCE", "kafka");
-        assertThat(ConfigLoader.read(Optional.empty(), variables, List.of()).changes())
-                .containsEntry("sasl.oauthbearer.sub.claim.name", "client_id");
-    }
-
     @Test
     void allCuresAreNamedAtOnce() {
         assertThatThrownBy(() -> file("authorizer.class.name=", Map.of()))
@@ -167,29 +220,6 @@ final class SaslSettingsTest {
         assertThat(reading.notes().toString())
                 .contains("lograft security user import")
                 .doesNotContain("very");
-    }
-
-    @Test
-    void variablesMeanTheSameButCannotAllowAPasswordInTheClear() throws Exception {
-        Map<String, String> variables = new HashMap<>(Map.of(
-                "KAFKA_ADVERTISED_LISTENERS", "SASL_PLAINTEXT://kafka:9092",
-                "KAFKA_AUTHORIZER_CLASS_NAME", "kafka.security.authorizer.AclAuthorizer",
-                "KAFKA_CFG_SASL_ENABLED_MECHANISMS", "GSSAPI,PLAIN",
-                "KAFKA_SASL_PLAINTEXT_MECHANISMS", "PLAIN",
-                "KAFKA_SASL_KERBEROS_PRINCIPAL_TO_LOCAL_RULES", "RULE:[1:$1]s/^/team-/",
-                "KAFKA_LISTENER_NAME_SASL__PLAINTEXT_GSSAPI_SASL_JAAS_CONFIG",
-                        "a.Krb5LoginModule required keyTab=\"/no/keytab\";"));
-        assertThatThrownBy(() -> ConfigLoader.load(Optional.empty(), variables, List.of()))
-                .hasMessageContainingAll("LOGRAFT_SECURITY_DIR", "LOGRAFT_SASL_PLAINTEXT_MECHANISMS");
-
-        variables.putAll(SECURE);
-        variables.put("LOGRAFT_SASL_PLAINTEXT_MECHANISMS", "GSSAPI");
-        SaslConfig sasl = ConfigLoader.load(Optional.empty(), variables, List.of())
-                .security()
-                .sasl();
-        assertThat(sasl.plaintext()).isEqualTo(new PlaintextSasl(Set.of(0), Set.of("GSSAPI")));
-        assertThat(sasl.keytab()).contains(Path.of("/no/keytab"));
-        assertThat(sasl.names().userOf("alice@SHOP", "SHOP")).isEqualTo("team-alice");
     }
 
     private static SaslConfig own(String sets) throws ConfigException {

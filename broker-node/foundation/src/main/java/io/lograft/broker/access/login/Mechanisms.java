@@ -8,9 +8,9 @@ import io.lograft.broker.access.login.SaslExchange.Step;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.model.Failure;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -19,6 +19,12 @@ public final class Mechanisms {
     public static final String GSSAPI = "GSSAPI";
     public static final String OAUTHBEARER = "OAUTHBEARER";
     public static final String PLAIN = "PLAIN";
+
+    /** All that a broker can serve, in the order in which it offers them. */
+    public static final List<String> ALL = Stream.concat(
+                    Stream.of(GSSAPI, OAUTHBEARER, PLAIN),
+                    Stream.of(Scram.values()).map(Scram::mechanism))
+            .toList();
 
     /**
      * How a client is connected.
@@ -29,6 +35,7 @@ public final class Mechanisms {
 
     private final Logins logins;
     private final Optional<Kerberos> kerberos;
+    private final Set<String> overTls;
     private final PlaintextSasl plaintext;
     private final List<String> served;
     private final SignInWarnings warnings;
@@ -36,23 +43,20 @@ public final class Mechanisms {
 
     /** Without Kerberos, and over TLS only. */
     public Mechanisms(Logins logins) {
-        this(logins, Optional.empty(), PlaintextSasl.NOWHERE);
+        this(logins, Optional.empty(), Set.copyOf(ALL), PlaintextSasl.NOWHERE);
     }
 
-    public Mechanisms(Logins logins, Optional<Kerberos> kerberos, PlaintextSasl plaintext) {
+    public Mechanisms(Logins logins, Optional<Kerberos> kerberos, Set<String> overTls, PlaintextSasl plaintext) {
         this.logins = logins;
         this.kerberos = kerberos;
+        this.overTls = Set.copyOf(overTls);
         this.plaintext = plaintext;
         this.warnings = new SignInWarnings(logins.gatekeeper().clock());
         this.plaintextUsers = new PlaintextUsers(logins.gatekeeper().clock());
-        List<String> names = new ArrayList<>();
-        kerberos.ifPresent(keys -> names.add(GSSAPI));
-        if (logins.takesTokens()) {
-            names.add(OAUTHBEARER);
-        }
-        names.add(PLAIN);
-        Stream.of(Scram.values()).map(Scram::mechanism).forEach(names::add);
-        this.served = List.copyOf(names);
+        this.served = ALL.stream()
+                .filter(name -> !name.equals(GSSAPI) || kerberos.isPresent())
+                .filter(name -> !name.equals(OAUTHBEARER) || logins.takesTokens())
+                .toList();
     }
 
     /** True for a mechanism whose messages contain the password or the token itself. */
@@ -73,7 +77,8 @@ public final class Mechanisms {
     }
 
     public boolean isOffered(String mechanism, Way way) {
-        return served.contains(mechanism) && (way.isEncrypted() || plaintext.allows(way.listener(), mechanism));
+        return served.contains(mechanism)
+                && ((way.isEncrypted() && overTls.contains(mechanism)) || plaintext.allows(way.listener(), mechanism));
     }
 
     /** A new exchange of a mechanism that is offered. */
@@ -100,8 +105,10 @@ public final class Mechanisms {
             why = "SASL needs security.dir, and this broker is open";
         } else if (!way.isEncrypted() && !plaintext.listeners().contains(way.listener())) {
             why = "SASL is served over TLS only, as sasl.plaintext.listeners does not name this listener";
+        } else if (served.contains(mechanism) && way.isEncrypted()) {
+            why = asked + " is not served over TLS, as sasl.tls.mechanisms does not name it";
         } else if (served.contains(mechanism)) {
-            why = asked + " is served over TLS only, as sasl.plaintext.mechanisms does not name it";
+            why = asked + " is not served without TLS, as sasl.plaintext.mechanisms does not name it";
         } else if (mechanism.equals(GSSAPI)) {
             why = asked + " is not served, as sasl.kerberos.keytab is not set";
         } else if (mechanism.equals(OAUTHBEARER)) {

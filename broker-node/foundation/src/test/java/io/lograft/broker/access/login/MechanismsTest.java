@@ -28,8 +28,9 @@ class MechanismsTest {
             new Kerberos.Settings("kafka", (principal, realm) -> principal, Optional.empty()),
             new Keytab(List.of(TicketFaultTest.key("kafka/host1", 1, 18))),
             work::add);
-    private final Mechanisms mechanisms = new Mechanisms(
-            logins, Optional.of(kerberos), new PlaintextSasl(Set.of(1), Set.of("GSSAPI", "SCRAM-SHA-512")));
+    private final PlaintextSasl plaintext = new PlaintextSasl(Set.of(1), Set.of("GSSAPI", "SCRAM-SHA-512"));
+    private final Mechanisms mechanisms =
+            new Mechanisms(logins, Optional.of(kerberos), Set.copyOf(Mechanisms.ALL), plaintext);
 
     @Test
     void withoutTheSettingsThereIsNoKerberosAndNothingWithoutTls() {
@@ -46,6 +47,16 @@ class MechanismsTest {
         assertThat(mechanisms.offered(TLS)).contains("GSSAPI", "PLAIN");
         assertThat(mechanisms.refuse("GSSAPI", STRICT, "a").message()).contains("sasl.plaintext.listeners");
         assertThat(mechanisms.refuse("PLAIN", NAMED, "a").message()).contains("sasl.plaintext.mechanisms");
+    }
+
+    @Test
+    void overTlsAListenerOffersTheNamedMechanismsAndThoseThatNeedNoTls() {
+        Mechanisms few = new Mechanisms(logins, Optional.of(kerberos), Set.of("SCRAM-SHA-256"), plaintext);
+
+        assertThat(few.offered(TLS)).containsExactly("SCRAM-SHA-256");
+        assertThat(few.offered(new Mechanisms.Way(1, true)))
+                .containsExactly("GSSAPI", "SCRAM-SHA-256", "SCRAM-SHA-512");
+        assertThat(few.refuse("PLAIN", TLS, "a").message()).contains("sasl.tls.mechanisms");
     }
 
     @Test
