@@ -103,7 +103,7 @@ it:
 		-Dqueue.behind=1000000 -Dtests.excluded=docker,soak,chromium,prometheus,kubernetes,kerberos,seaweedfs,serializers$(if $(filter-out 0,$(shell id -u)),$(COMMA)root)
 
 kafka-suite:
-	$(MVN) package -pl it-tests/kafka-suite -am -Dtest=KafkaSuiteTest $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
+	$(MVN) package -pl it-tests/kafka-suite -am -Dtest='*SuiteTest' $(QUIET_IF_NONE) -Dkafka.suite=$(or $(TESTS),all)
 
 it-large:
 	$(MVN) package -pl it-tests -am -Dtest=ProcessFaultsTest $(QUIET_IF_NONE) \

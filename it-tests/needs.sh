@@ -145,7 +145,7 @@ tags_to_leave_out() {
     echo "Left out: the tests against SeaweedFS. They need its program weed, or micromamba." >&2
     tags+=,seaweedfs
   fi
-  if ! has_serializers; then
+  if wants kafka && ! has_serializers; then
     echo "Left out: the tests of the schema registry with unchanged serializers. They need micromamba." >&2
     tags+=,serializers
   fi

@@ -14,6 +14,7 @@
   <properties>
     <tests.tags>${process.tags}</tests.tags>
     <tests.skip>${skipTests}</tests.skip>
+    <test.forks>3</test.forks>
   </properties>
 
   <!-- Kafka's server is on this class path, as its tests name its classes. The brokers are processes that run from

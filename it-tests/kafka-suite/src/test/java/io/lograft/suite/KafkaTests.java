@@ -32,8 +32,22 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 final class KafkaTests {
     private final Launcher launcher = LauncherFactory.create();
 
+    /** Each of Kafka's tests has exactly one of these. */
+    enum Subject {
+        CONSUMERS,
+        TOOLS,
+        OTHER_CLIENTS;
+
+        static Subject of(Class<?> test) {
+            if (test.getName().startsWith("org.apache.kafka.tools.")) {
+                return TOOLS;
+            }
+            return test.getSimpleName().startsWith("PlaintextConsumer") ? CONSUMERS : OTHER_CLIENTS;
+        }
+    }
+
     /** A method of Kafka's tests. */
-    record Found(String name, String uniqueId) {}
+    record Found(String name, Subject subject, String uniqueId) {}
 
     /** All that there are. */
     List<Found> all() throws URISyntaxException {
@@ -70,7 +84,9 @@ final class KafkaTests {
                 .map(MethodSource.class::cast)
                 .filter(KafkaTests::wantsCluster)
                 .map(method -> new Found(
-                        method.getJavaClass().getSimpleName() + "#" + method.getMethodName(), identifier.getUniqueId()))
+                        method.getJavaClass().getSimpleName() + "#" + method.getMethodName(),
+                        Subject.of(method.getJavaClass()),
+                        identifier.getUniqueId()))
                 .stream();
     }
 

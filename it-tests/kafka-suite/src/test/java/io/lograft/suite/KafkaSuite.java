@@ -7,16 +7,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * Kafka's own integration tests: a few classes, all ({@code -Dkafka.suite=all}), or those classes and methods that are named there. A method
  * that the list of known failures does not name has to pass. One that it names is left out, as most of them fail
  * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail.
+ *
+ * <p>These tests mostly wait. So each subclass runs those of one subject, in a process and on clusters of its own.
  */
-@Tag("kafka-suite")
-class KafkaSuiteTest {
+abstract class KafkaSuite {
     /** Of consumers and of command-line tools, for a first look. */
     private static final String SAMPLE = "org.apache.kafka.clients.consumer.PlaintextConsumerAssignTest,"
             + "org.apache.kafka.clients.consumer.PlaintextConsumerCallbackTest,"
@@ -35,6 +35,11 @@ class KafkaSuiteTest {
 
     private final KafkaTests tests = new KafkaTests();
     private final KnownFailures known = KnownFailures.read();
+    private final KafkaTests.Subject subject;
+
+    KafkaSuite(KafkaTests.Subject subject) {
+        this.subject = subject;
+    }
 
     @AfterAll
     static void endClusters() {
@@ -49,7 +54,7 @@ class KafkaSuiteTest {
                 : Arrays.stream(asked.split(",")).flatMap(tests::named);
         // bin/test repeats only the methods that have failed, because all of them take long.
         String only = System.getProperty("kafka.only", ".*");
-        return found.filter(test -> test.name().matches(only))
+        return found.filter(test -> test.subject() == subject && test.name().matches(only))
                 .map(test -> DynamicTest.dynamicTest(test.name(), () -> check(test)));
     }
 

@@ -1,0 +1,11 @@
+package io.lograft.suite;
+
+import org.junit.jupiter.api.Tag;
+
+/** Kafka's own tests of its command-line tools. */
+@Tag("kafka-suite")
+class ToolsSuiteTest extends KafkaSuite {
+    ToolsSuiteTest() {
+        super(KafkaTests.Subject.TOOLS);
+    }
+}
