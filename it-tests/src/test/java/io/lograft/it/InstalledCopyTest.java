@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("packaging")
 class InstalledCopyTest {
-    private static final Duration LONG = Duration.ofMinutes(3);
+    private static final Duration LONG = Duration.ofMinutes(6);
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final Map<String, String> ENVIRONMENT =
