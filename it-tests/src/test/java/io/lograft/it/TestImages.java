@@ -7,13 +7,13 @@ import java.time.Duration;
 import org.testcontainers.utility.DockerImageName;
 
 /** Images made of what this machine has, on the base that docker/base-image.sh builds. Docker's cache makes a second call cheap. */
-final class TestImages {
+public final class TestImages {
     private static final Duration BUILD_MAX = Duration.ofMinutes(10);
 
     private TestImages() {}
 
     /** The shipped Dockerfile with the jars that were just packaged. */
-    static DockerImageName broker() throws IOException, InterruptedException {
+    public static DockerImageName broker() throws IOException, InterruptedException {
         String name = "lograft/broker:test";
         String build = "docker build --build-arg BASE=lograft/base --target prebuilt -f docker/Dockerfile -t \"$0\" .";
         Shell.inRoot().run(BUILD_MAX, "sh", "-c", build, name).orFail();

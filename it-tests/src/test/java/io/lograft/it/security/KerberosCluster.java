@@ -92,22 +92,24 @@ final class KerberosCluster implements AutoCloseable {
 
     /** Creates a principal, and returns the settings of a Java client that is this principal without TLS. */
     Map<String, Object> byTicket(String principal) throws IOException, InterruptedException {
-        return settings("GSSAPI", kdc.jaasEntry(principal));
+        return withoutTls(inside(), "GSSAPI", kdc.jaasEntry(principal));
     }
 
     /** The same for a password. */
     Map<String, Object> byPassword(String user, String mechanism) {
-        String module = mechanism.equals("PLAIN") ? "plain.Plain" : "scram.Scram";
-        return settings(
-                mechanism,
-                "org.apache.kafka.common.security." + module + "LoginModule required username=\"" + user
-                        + "\" password=\"" + PASSWORD + "\";");
+        return withoutTls(inside(), mechanism, passwordEntry(user, mechanism, PASSWORD));
     }
 
-    private Map<String, Object> settings(String mechanism, String jaasEntry) {
+    static String passwordEntry(String user, String mechanism, String password) {
+        String module = mechanism.equals("PLAIN") ? "plain.Plain" : "scram.Scram";
+        return "org.apache.kafka.common.security." + module + "LoginModule required username=\"" + user
+                + "\" password=\"" + password + "\";";
+    }
+
+    static Map<String, Object> withoutTls(String address, String mechanism, String jaasEntry) {
         return Map.of(
                 "bootstrap.servers",
-                inside(),
+                address,
                 "security.protocol",
                 "SASL_PLAINTEXT",
                 "sasl.mechanism",
@@ -119,6 +121,10 @@ final class KerberosCluster implements AutoCloseable {
     }
 
     Map<String, Object> overTls(Map<String, Object> settings) {
+        return overTls(settings, security);
+    }
+
+    static Map<String, Object> overTls(Map<String, Object> settings, Path security) {
         Map<String, Object> more = new HashMap<>(settings);
         more.putAll(Map.of(
                 "security.protocol", "SASL_SSL",
