@@ -11,8 +11,9 @@ import java.util.concurrent.locks.Lock;
  * A file on the real disk. Its descriptor comes and goes: {@link OpenFiles} closes that of a file which was not used
  * for long, and the next use opens it again by its path.
  *
- * <p>Unforced writes are forced before the descriptor is closed: the system reports a failed write-back only on
- * descriptors that were open at the time. If that fails, the next write or force throws.
+ * <p>The system may forget a failed write-back of a file that is closed. So the next force reads back the small appends
+ * that were unforced when the descriptor was closed ({@link UnforcedRun}). Any other changes are forced before it is
+ * closed. If that fails, the next write or force throws.
  *
  * <p>Locks are taken in this order: forcing, names of the store, this object's monitor, open files.
  */
@@ -33,6 +34,12 @@ final class NioLogFile implements LogFile {
     private long writes;
     private long forcedWrites = -1;
     private IOException failure;
+
+    /** Null if nothing has changed since the last fsync began. */
+    private UnforcedRun run;
+
+    /** Counts the runs that have yet to be read back, also while their fsync is under way. */
+    private int doubtedRuns;
 
     NioLogFile(NioFileStore store, String path, boolean isWritable) {
         this.store = store;
@@ -123,9 +130,12 @@ final class NioLogFile implements LogFile {
     synchronized void closeRetired(FileHandle retired) {
         handle.compareAndSet(retired, null);
         try (FileChannel channel = retired.channel()) {
-            if (writes > 0 && forcedWrites != writes) {
-                channel.force(false);
+            if (run != null && !run.isComplete()) {
+                force(channel);
                 forcedWrites = writes;
+            } else if (run != null && !run.isInDoubt()) {
+                run.doubt();
+                doubtedRuns++;
             }
         } catch (IOException failed) {
             failure = failed;
@@ -160,16 +170,27 @@ final class NioLogFile implements LogFile {
     @Override
     public void write(long position, ByteBuffer... sources) throws IOException {
         checkFailure();
+        boolean continuesRun = sources.length == 1 && continuesRun(position, sources[0]);
+        if (!continuesRun) {
+            endRun();
+        }
         try {
             use(channel -> {
+                ByteBuffer bytes = continuesRun ? sources[0].duplicate() : null;
+                boolean isWhole = false;
                 try {
                     if (sources.length == 1) {
                         writeOne(channel, position, sources[0]);
                     } else {
                         gather(channel, position, sources);
                     }
+                    isWhole = true;
                 } finally {
-                    written();
+                    if (continuesRun && isWhole) {
+                        appended(position, bytes);
+                    } else {
+                        changed();
+                    }
                 }
                 return null;
             });
@@ -196,8 +217,38 @@ final class NioLogFile implements LogFile {
         }
     }
 
-    private synchronized void written() {
+    private synchronized boolean continuesRun(long position, ByteBuffer bytes) {
+        return run == null || run.isContinuedBy(position, bytes.remaining());
+    }
+
+    /** Precedes a change that may overwrite or cut off appends, which could not be read back afterwards. */
+    private void endRun() throws IOException {
+        while (!endRunUnlessInDoubt()) {
+            force();
+        }
+    }
+
+    private synchronized boolean endRunUnlessInDoubt() {
+        if (doubtedRuns == 0 && run != null) {
+            run.breakOff();
+        }
+        return doubtedRuns == 0;
+    }
+
+    private synchronized void appended(long position, ByteBuffer bytes) {
+        countWrite().add(position, bytes);
+    }
+
+    private synchronized void changed() {
+        countWrite().breakOff();
+    }
+
+    private synchronized UnforcedRun countWrite() {
         writes++;
+        if (run == null) {
+            run = new UnforcedRun();
+        }
+        return run;
     }
 
     private synchronized void checkFailure() throws IOException {
@@ -209,9 +260,10 @@ final class NioLogFile implements LogFile {
     @Override
     public void truncate(long sizeBytes) throws IOException {
         if (sizeBytes() > sizeBytes) {
+            endRun();
             use(channel -> {
                 channel.truncate(sizeBytes);
-                written();
+                changed();
                 return null;
             });
         }
@@ -238,8 +290,12 @@ final class NioLogFile implements LogFile {
     }
 
     private Void force(FileChannel channel) throws IOException {
+        UnforcedRun covered = takeRun();
         try {
             channel.force(false);
+            if (covered != null && covered.isInDoubt()) {
+                readBack(covered, channel);
+            }
             return null;
         } catch (ClosedChannelException closed) {
             throw closed;
@@ -248,6 +304,21 @@ final class NioLogFile implements LogFile {
                 failure = failed;
             }
             throw failed;
+        }
+    }
+
+    private synchronized UnforcedRun takeRun() {
+        UnforcedRun taken = run;
+        run = null;
+        return taken;
+    }
+
+    private void readBack(UnforcedRun doubted, FileChannel channel) throws IOException {
+        if (!doubted.isIntactIn(channel)) {
+            throw new IOException("the disk has lost writes to a file while that was closed");
+        }
+        synchronized (this) {
+            doubtedRuns--;
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real store with hardly any descriptors: the same contract, and what is particular to closing files aside. */
 final class OpenFilesTest extends FileStoreContract {
@@ -113,19 +116,76 @@ final class OpenFilesTest extends FileStoreContract {
     }
 
     @Test
-    void aFileThatWasClosedAsideIsForcedFirstAndTellsLaterThatItFailed() throws IOException {
+    void aFileWithALargeWriteIsForcedBeforeItIsClosedAsideAndTellsLaterThatItFailed() throws IOException {
         NioFileStore store = new NioFileStore(root, openFiles);
         FileChannel channel = FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FailingChannel failing = new FailingChannel(channel);
         NioLogFile file = new NioLogFile(store, "a", true);
         file.opened(failing);
-        file.write(0, number(1));
+        file.write(0, ByteBuffer.allocate(100_000));
+
         LogFile other = store.open("b", OpenMode.REPLACE);
         other.write(0, number(2));
         assertThat(channel.isOpen()).isFalse();
         assertThat(failing.forces()).isEqualTo(1);
         assertThatThrownBy(file::force).isInstanceOf(IOException.class).hasRootCauseMessage("the disk is gone");
         assertThatThrownBy(() -> file.write(4, number(2))).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void smallAppendsCostNoFsyncWhenTheirFileIsClosedAside() throws IOException {
+        NioFileStore store = new NioFileStore(root, openFiles);
+        FailingChannel counting = new FailingChannel(
+                FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+        try (NioLogFile file = new NioLogFile(store, "a", true)) {
+            file.opened(counting);
+            appendInTurns(store, file, 10_000);
+
+            assertThat(counting.isOpen()).isFalse();
+            assertThat(counting.forces()).isZero();
+            file.force();
+            assertThat(number(file, 9_999)).isEqualTo(9_999);
+        }
+    }
+
+    /** The test changes the file, as the system does when it drops pages that it could not write. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 396, 400})
+    void appendsThatWereLostWhileTheFileWasClosedFailItsNextFsync(int keptBytes) throws IOException {
+        FileStore store = store();
+        try (LogFile file = store.open("a", OpenMode.REPLACE)) {
+            appendInTurns(store, file, 100);
+            Files.write(root.resolve("a"), new byte[keptBytes]);
+
+            assertThatThrownBy(file::force).hasMessageContaining("has lost writes");
+            assertThatThrownBy(file::force).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void appendsAreReadBackBeforeTheyAreOverwrittenOrCutOff() throws IOException {
+        FileStore store = store();
+        try (LogFile sound = store.open("a", OpenMode.REPLACE);
+                LogFile lost = store.open("b", OpenMode.REPLACE)) {
+            appendInTurns(store, sound, 10);
+            sound.write(0, number(7));
+            sound.truncate(8);
+            sound.force();
+            appendInTurns(store, lost, 10);
+            Files.write(root.resolve("b"), new byte[40]);
+
+            assertThatThrownBy(() -> lost.truncate(8)).hasMessageContaining("has lost writes");
+        }
+    }
+
+    /** Another file takes the only descriptor after each append. */
+    private static void appendInTurns(FileStore store, LogFile file, int count) throws IOException {
+        try (LogFile other = store.open("other", OpenMode.REPLACE)) {
+            for (int i = 0; i < count; i++) {
+                file.write(i * 4L, number(i));
+                other.write(i * 4L, number(i));
+            }
+        }
     }
 
     @Test
