@@ -1,5 +1,6 @@
 package io.lograft.record;
 
+import io.lograft.record.codec.Decompressed;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -17,8 +18,12 @@ public final class RecordBatch {
     /** Null until it is asked for, and after each write through this view. */
     private BatchHeader header;
 
-    private RecordBatch(ByteBuffer buffer) {
+    /** Null unless this view was made by {@link #decompressedOnce}. */
+    private final Decompressed plain;
+
+    private RecordBatch(ByteBuffer buffer, Decompressed plain) {
         this.buffer = buffer;
+        this.plain = plain;
     }
 
     /**
@@ -35,7 +40,7 @@ public final class RecordBatch {
             throw new IllegalArgumentException("no batch of " + size + " bytes at position " + position
                     + " of a buffer of " + buffer.capacity() + " bytes");
         }
-        return new RecordBatch(rest.slice(0, size));
+        return new RecordBatch(rest.slice(0, size), null);
     }
 
     /** The batch that fills the array. */
@@ -81,6 +86,22 @@ public final class RecordBatch {
     /** All bytes of the batch, position 0, shared with this view. */
     public ByteBuffer bytes() {
         return buffer.duplicate();
+    }
+
+    /**
+     * A view of the same bytes that keeps the decompressed records, for a caller that reads them several times. It is
+     * this view if the batch is not compressed, is damaged, or expands to more than {@code decompressedBytesMax}.
+     */
+    public RecordBatch decompressedOnce(int decompressedBytesMax) {
+        return records(decompressedBytesMax)
+                .decompressed()
+                .map(records -> new RecordBatch(buffer, records))
+                .orElse(this);
+    }
+
+    /** The records that this view keeps, if they are within the bound. */
+    Optional<Decompressed> decompressed(int bytesMax) {
+        return Optional.ofNullable(plain).filter(records -> records.size() <= bytesMax);
     }
 
     /** The records, read forward; {@code decompressedBytesMax} bounds their decompressed size. */

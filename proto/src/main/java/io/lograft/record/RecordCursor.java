@@ -40,7 +40,8 @@ public final class RecordCursor {
 
     static RecordCursor over(RecordBatch batch, int knownBytes, int decompressedBytesMax) {
         RecordCursor cursor = new RecordCursor(batch.header(), knownBytes);
-        cursor.open(batch.bytes(), decompressedBytesMax);
+        batch.decompressed(decompressedBytesMax)
+                .ifPresentOrElse(cursor::open, () -> cursor.open(batch.bytes(), decompressedBytesMax));
         return cursor;
     }
 
@@ -75,6 +76,17 @@ public final class RecordCursor {
     /** Why {@link #advance} stopped before the end; empty if it did not. */
     public Optional<BatchFault> fault() {
         return Optional.ofNullable(fault);
+    }
+
+    /** Empty unless this cursor has decompressed the records. */
+    Optional<Decompressed> decompressed() {
+        return decompressedBytes > 0 ? Optional.of(new Decompressed(bytes, end)) : Optional.empty();
+    }
+
+    private void open(Decompressed plain) {
+        bytes = plain.bytes();
+        end = plain.size();
+        input = new VarintInput(bytes, 0, end);
     }
 
     private void open(ByteBuffer batch, int decompressedBytesMax) {

@@ -1,6 +1,7 @@
 package io.lograft.record;
 
 import io.lograft.model.ErrorCode;
+import io.lograft.record.codec.Decompressed;
 import io.lograft.record.codec.TooLargeException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,7 +66,7 @@ final class RecordWalk {
         if (codec.isEmpty()) {
             return BatchValidator.unknownCodec(header);
         }
-        try (InputStream opened = open(batch.bytes(), codec.get())) {
+        try (InputStream opened = open(batch, codec.get())) {
             rest = opened;
             for (int i = 0; i < header.recordCount(); i++) {
                 if (!passRecord(i)) {
@@ -94,6 +95,17 @@ final class RecordWalk {
     /** The least timestamp of the records that have one; the greatest long where none has. */
     long minTimestampMs() {
         return minTimestampMs;
+    }
+
+    /** Null if all records are in the buffer. */
+    private InputStream open(RecordBatch batch, Compression codec) throws IOException {
+        Optional<Decompressed> plain = batch.decompressed(plainBytesMax);
+        if (plain.isEmpty()) {
+            return open(batch.bytes(), codec);
+        }
+        buffer = plain.get().bytes();
+        limit = plain.get().size();
+        return null;
     }
 
     private InputStream open(ByteBuffer batch, Compression codec) throws IOException {

@@ -219,21 +219,18 @@ public final class ProduceIntake {
         PartitionRuntime partition = arrival.partition();
         ProduceCheck check = partition.produceCheck();
         long wallMs = codec.clock().wallMs();
-        BatchVerdict verdict = check.finish(arrival.framed(), wallMs);
+        RecordBatch framed = check.forAllChecks(arrival.framed());
+        BatchVerdict verdict = check.finish(framed, wallMs);
         if (verdict.fault().isPresent()) {
             BatchFault fault = verdict.fault().get();
             boolean isAboutRecords =
                     fault.code() == ErrorCode.INVALID_TIMESTAMP || fault.code() == ErrorCode.INVALID_REQUEST;
-            refuse(
-                    arrival.reply(),
-                    partition,
-                    fault,
-                    isAboutRecords ? check.faultyRecords(arrival.framed(), wallMs) : List.of());
+            refuse(arrival.reply(), partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());
             return true;
         }
         SchemaRules rules = check.rules().schemas();
         SchemaFaults faults = rules.checksAnything()
-                ? schemas.get().check(partition.topicPartition().topic(), rules, arrival.framed())
+                ? schemas.get().check(partition.topicPartition().topic(), rules, framed)
                 : SchemaFaults.NONE;
         if (faults.mayBeOutdated() && known == CodecLine.Schemas.PERHAPS_OUTDATED) {
             return false;

@@ -28,6 +28,9 @@ public final class ProduceCheck {
      */
     public static final int PLAIN_BYTES_MAX = RecordCursor.DECOMPRESSED_BYTES_MAX;
 
+    /** A batch that expands to more is checked in a stream before it may take more memory. */
+    private static final int SHARED_PLAIN_BYTES_MAX = 4 << 20;
+
     private static final long NO_TIMESTAMP = -1;
 
     private final ProduceRules rules;
@@ -57,6 +60,12 @@ public final class ProduceCheck {
         return header.codecBits() != Compression.NONE.bits()
                 || changesCodec(header)
                 || rules.schemas().isCostly();
+    }
+
+    /** The view of a batch to give to {@link #finish} and to the schemas, so that both share one decompression. */
+    public RecordBatch forAllChecks(RecordBatch batch) {
+        boolean isReadTwice = rules.schemas().checksAnything() && batch.header().codecBits() != Compression.NONE.bits();
+        return isReadTwice ? batch.decompressedOnce(SHARED_PLAIN_BYTES_MAX) : batch;
     }
 
     /** Checks the records of a batch in which {@link #checkFrame} found nothing, and gives it the topic's codec. */

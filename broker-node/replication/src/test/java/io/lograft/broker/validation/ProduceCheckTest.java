@@ -56,6 +56,26 @@ class ProduceCheckTest {
     }
 
     @ParameterizedTest
+    @EnumSource(value = Compression.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void aTopicWithSchemasDecompressesABatchOnce(Compression codec) {
+        ProduceCheck check = check("confluent.value.schema.validation", "true");
+        ByteBuffer bytes = batch(codec, NOW);
+        RecordBatch shared = check.forAllChecks(RecordBatch.at(bytes, 0));
+
+        // A second decompression would fail now.
+        bytes.put(BatchHeader.SIZE_BYTES, new byte[bytes.limit() - BatchHeader.SIZE_BYTES]);
+
+        assertThat(check.finish(shared, NOW).fault()).isEmpty();
+        RecordCursor records = shared.records();
+        for (int i = 0; i < 20; i++) {
+            assertThat(records.advance()).isTrue();
+            assertThat(records.record().key()).asString(UTF_8).isEqualTo("key " + i);
+        }
+        RecordBatch damaged = check.forAllChecks(RecordBatch.at(bytes, 0));
+        assertThat(check.finish(damaged, NOW).fault()).isPresent();
+    }
+
+    @ParameterizedTest
     @EnumSource(Compression.class)
     void aCompactedTopicTakesNoRecordWithoutAKey(Compression codec) {
         BatchBuilder builder = new BatchBuilder(1 << 20);
