@@ -25,14 +25,16 @@ import io.lograft.proto.v1.FetchedPartition;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import io.lograft.wire.WireIsolation;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -63,10 +65,16 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final ServerCallStreamObserver<FetchResponse> observer;
     private final Optional<Caller> caller = Callers.current();
     private final AtomicBoolean isPumpQueued = new AtomicBoolean();
+    /** The partitions whose cursors have news since the last look. */
+    private final Set<PartitionId> woken = ConcurrentHashMap.newKeySet();
+
     // Owned by the loop.
     private final FetchBacklog.Share share;
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
-    private final Deque<FetchPositionState> turns = new ArrayDeque<>();
+
+    /** The partitions that may have something to send. The others are not looked at until they are woken. */
+    private final SequencedSet<PartitionId> turns = new LinkedHashSet<>();
+
     /** The memory of the pieces that are not sent yet. gRPC has copied a message by the time it is sent. */
     private final ReadBuffers.Loan loan;
 
@@ -123,6 +131,11 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         }
     }
 
+    private void wake(PartitionId partition) {
+        woken.add(partition);
+        wake();
+    }
+
     // ---- on the loop
 
     private void accept(FetchRequest request) {
@@ -166,7 +179,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         FetchPositionState old = positions.remove(id);
         if (old != null) {
             old.cursor().close();
-            turns.remove(old);
+            turns.remove(id);
         }
     }
 
@@ -180,7 +193,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
                 ReadStart.Style.STREAM,
                 WireIsolation.of(request.getIsolation()),
                 request.getRack());
-        ReadCursor cursor = environment.reader().open(id, start, loop, this::wake);
+        ReadCursor cursor = environment.reader().open(id, start, loop, () -> wake(id));
         if (cursor.refusal().isPresent()) {
             tell(request, cursor.refusal().get());
         } else if (request.getOffset() < 0) {
@@ -190,7 +203,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         } else {
             FetchPositionState state = new FetchPositionState(id, request, cursor);
             positions.put(id, state);
-            turns.addLast(state);
+            turns.add(id);
             cursor.watch();
         }
     }
@@ -201,7 +214,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             return false;
         }
         FetchVerdict.Refused refused = state.cursor().refusal().get();
-        turns.removeLastOccurrence(state);
+        turns.remove(state.id());
         if (refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE || refused.code() == ErrorCode.UNKNOWN_LEADER_EPOCH) {
             // A new leader does not know yet whether the offset may be read.
             loop.schedule(JUDGE_AGAIN_MS, () -> {
@@ -269,11 +282,16 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private void pump() {
         isPumpQueued.set(false);
         long startNs = System.nanoTime();
+        giveTurnsToWoken();
         int idle = 0;
         while (!isClosed && creditBytes > 0 && idle < turns.size() && observer.isReady()) {
-            FetchPositionState state = turns.pollFirst();
-            turns.addLast(state);
-            idle = push(state) || endIfRefused(state) ? 0 : idle + 1;
+            FetchPositionState state = positions.get(turns.removeFirst());
+            if (state.cursor().look()) {
+                turns.add(state.id());
+                idle = push(state) || endIfRefused(state) ? 0 : idle + 1;
+            } else {
+                endIfRefused(state);
+            }
         }
         sendUnsent();
         caller.ifPresent(reader -> reader.chargeTime(System.nanoTime() - startNs));
@@ -282,18 +300,25 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
             return;
         }
         // Without credit nothing is read, but a refusal or a lost leadership is still to be told.
-        for (FetchPositionState state : turns.toArray(FetchPositionState[]::new)) {
+        for (FetchPositionState state : turns.stream().map(positions::get).toList()) {
             state.cursor().look();
             endIfRefused(state);
         }
     }
 
-    /** Pushes one piece of a partition; false if there is nothing to push. */
+    private void giveTurnsToWoken() {
+        for (Iterator<PartitionId> each = woken.iterator(); each.hasNext(); ) {
+            PartitionId id = each.next();
+            each.remove();
+            if (positions.containsKey(id)) {
+                turns.add(id);
+            }
+        }
+    }
+
+    /** Pushes one piece of a partition whose last look has shown records. False if none can be read now. */
     private boolean push(FetchPositionState state) {
         ReadCursor cursor = state.cursor();
-        if (!cursor.look()) {
-            return false;
-        }
         int bytesMax = (int) Math.min(share.pieceBytesMax(partitionBytesMax), creditBytes);
         ReadCursor.Batches batches = cursor.read(bytesMax, Integer.MAX_VALUE, loan);
         if (batches.sizeBytes() == 0) {

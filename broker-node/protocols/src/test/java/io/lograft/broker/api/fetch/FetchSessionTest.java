@@ -81,6 +81,21 @@ final class FetchSessionTest {
     }
 
     @Test
+    void aPartitionThatIsReadToItsEndGetsATurnWhenItChanges() {
+        send(assign(FuzzedBroker.LED, 0, 1));
+        source.arrive();
+        broker.settle();
+        received.clear();
+
+        broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
+        broker.settle();
+
+        assertThat(received)
+                .extracting(FetchedPartition::getFailure)
+                .containsExactly(Failures.of(ErrorCode.NOT_LEADER, "orders-0 is not led here"));
+    }
+
+    @Test
     void aLaterFailureIsTold() {
         send(assign(FuzzedBroker.LED, 0, 1));
         source.fail("the bucket is gone");
