@@ -68,6 +68,18 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void creatingAThousandPartitionsOutlastsALostAnswerAndWaitsForTheirLogs() {
+        fake.unansweredChanges.set(1);
+        fake.requestsBeforeLogsOpen.set(7);
+
+        assertThat(run("topic", "create", "orders", "-p", "1000")).isZero();
+
+        assertThat(out).startsWith("created topic orders with 1000 partitions");
+        assertThat(err).isEmpty();
+        assertThat(fake.requestsBeforeLogsOpen).hasValue(0);
+    }
+
+    @Test
     void aDeletionSaysIfItCanBeUndone() {
         assertThat(run("topic", "create", "kept", "-c", "remote.storage.enable=true"))
                 .isZero();

@@ -217,21 +217,22 @@ final class FakeBroker {
         @Override
         public void listOffsets(ListOffsetsRequest request, StreamObserver<ListOffsetsResponse> out) {
             ListOffsetsResponse.Builder answer = ListOffsetsResponse.newBuilder();
+            boolean isOpen = cluster.requestsBeforeLogsOpen.getAndUpdate(left -> Math.max(0, left - 1)) == 0;
             synchronized (cluster) {
-                request.getQueriesList().forEach(query -> answer.addAnswers(answer(query)));
+                request.getQueriesList().forEach(query -> answer.addAnswers(answer(query, isOpen)));
             }
             out.onNext(answer.build());
             out.onCompleted();
         }
 
-        private OffsetAnswer answer(OffsetQuery query) {
+        private OffsetAnswer answer(OffsetQuery query, boolean isOpen) {
             FakePartition partition = cluster.byId(WireBytes.topicId(query.getTopicId()))
                     .getValue()
                     .partitions
                     .get(query.getPartition());
             OffsetAnswer.Builder answer =
                     OffsetAnswer.newBuilder().setTopicId(query.getTopicId()).setPartition(query.getPartition());
-            if (partition.leader != id) {
+            if (partition.leader != id || !isOpen) {
                 return answer.setFailure(failure(ErrorCode.NOT_LEADER, "broker " + id + " does not lead"))
                         .setLeaderHint(cluster.hint(partition))
                         .build();

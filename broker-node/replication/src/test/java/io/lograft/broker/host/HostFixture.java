@@ -70,6 +70,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     };
     ClusterImage image = ClusterImage.empty();
     boolean allowsJournal = true;
+    EventLoop metadataLoop;
     PartitionRegistry registry;
     DirectoryHosts hosts;
     HostedReplicas replicas;
@@ -138,6 +139,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         world = new SimWorld(1, false);
         SimThreads threads = new SimThreads(world, held::contains);
         EventLoop loop = threads.loop("metadata", world.clock());
+        metadataLoop = loop;
         LogStorages storages = LogStorages.open(SELF, List.of(first, second));
         registry = new PartitionRegistry();
         hosts = new DirectoryHosts(loop, storages, fatal::add);
