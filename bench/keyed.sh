@@ -47,13 +47,14 @@ sdk_java() {
 
 # measure SYSTEM PIDS CLIENT…: the client's command ends with the brokers' address.
 measure() {
-  local rounds=() i partitions topic p50 p99 cores fsyncs what
+  local rounds=() round=0 i partitions topic p50 p99 cores fsyncs what
   for ((i = 0; i < ${WARM_UP:-2}; i++)); do rounds+=("$1-100:100"); done
   for ((i = 0; i < ${RUNS:-3}; i++)); do
     for partitions in ${PARTITIONS:-1 100 1000}; do rounds+=("$1-$partitions:$partitions"); done
   done
   "${@:3}" "$(paste -sd, <<< "$2")" "$work/counts" "${RATE:-5000}" "${LEAD:-5}" "${WINDOW:-15}" "${rounds[@]}" \
-    | tail -n +$((${WARM_UP:-2} + 1)) | while read -r topic p50 p99 cores fsyncs; do
+    | while read -r topic p50 p99 cores fsyncs; do
+    ((++round > ${WARM_UP:-2})) || continue
     what="$disk disk, ${topic##*-} partitions"
     row "$1" "$what" "p50 ms" "$p50"
     row "$1" "$what" "p99 ms" "$p99"
@@ -64,6 +65,7 @@ measure() {
 
 # Each system gets new brokers, in a subshell that stops them.
 run_system() (
+  set -e
   case $1 in
     Kafka)
       on_disk start_kafka
@@ -82,7 +84,15 @@ run_system() (
 )
 
 build
+failures=0
+# A system that cannot keep up must not cost the figures of the others.
+set +e
 for disk in ${DISKS:-local cloud}; do
-  for system in $systems; do run_system "$system"; done
+  for system in $systems; do
+    run_system "$system"
+    # shellcheck disable=SC2181  # in a condition, the subshell would continue after a failed command
+    (($? == 0)) || { note "error: $system on the $disk disk has not finished all its rounds"; ((++failures)); }
+  done
 done
-table
+[[ ! -f $results ]] || table
+((failures == 0))

@@ -2,6 +2,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -36,6 +37,11 @@ final class KafkaKeyed implements KeyedLoad.Client {
             NewTopic wanted = new NewTopic(topic, partitions, (short) 3).configs(Map.of("min.insync.replicas", "2"));
             admin.createTopics(List.of(wanted)).all().get();
         }
+    }
+
+    @Override
+    public Future<?> sendTo(String topic, int partition) {
+        return producer.send(new ProducerRecord<>(topic, partition, null, new byte[0]));
     }
 
     @Override

@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Writes keyed records at a fixed rate to one topic after the other, while a consumer group reads them.
@@ -21,12 +23,15 @@ import java.util.function.Consumer;
 final class KeyedLoad {
     private static final int KEYS = 65_536;
     private static final int VALUE_BYTES = 200;
-    private static final long READ_SECONDS_MAX = 60;
+    private static final long READ_SECONDS_MAX = 180;
 
     /** A system's producer, consumer and admin client, all with their default settings. */
     interface Client extends AutoCloseable {
         /** Creates the topic with three replicas, unless it exists. */
         void create(String topic, int partitions) throws Exception;
+
+        /** Sends an empty record to a partition. */
+        Future<?> sendTo(String topic, int partition);
 
         /** Calls {@code done} with null when the record is acknowledged, or with the failure. */
         void send(String topic, byte[] key, byte[] value, Consumer<Throwable> done);
@@ -60,14 +65,26 @@ final class KeyedLoad {
         KeyedLoad load = new KeyedLoad(client, arguments);
         for (String round : List.of(arguments).subList(6, arguments.length)) {
             String[] parts = round.split(":");
-            client.create(parts[0], Integer.parseInt(parts[1]));
-            load.measure(parts[0]);
+            int partitions = Integer.parseInt(parts[1]);
+            client.create(parts[0], partitions);
+            load.awaitLeaders(parts[0], partitions);
+            load.measure(parts[0], partitions);
         }
     }
 
-    private void measure(String topic) throws Exception {
+    /**
+     * Writes one record to each partition. If a new leader of Kafka refuses a producer's first batch and is ready for the second,
+     * it refuses the first for good, as out of order.
+     */
+    private void awaitLeaders(String topic, int partitions) throws Exception {
+        for (Future<?> sent : IntStream.range(0, partitions).mapToObj(partition -> client.sendTo(topic, partition)).toList()) {
+            sent.get();
+        }
+    }
+
+    private void measure(String topic, int partitions) throws Exception {
         CompletableFuture<Void> read = CompletableFuture.runAsync(
-                () -> client.read(topic, warmUpCount + count), task -> Thread.ofPlatform().daemon().start(task));
+                () -> client.read(topic, partitions + warmUpCount + count), task -> Thread.ofPlatform().daemon().start(task));
         PacedWrites.Writer writer = (number, value, done) ->
                 client.send(topic, ("key" + number % KEYS).getBytes(StandardCharsets.UTF_8), value, done);
         PacedWrites writes = new PacedWrites(warmUpCount, count, rate, VALUE_BYTES);

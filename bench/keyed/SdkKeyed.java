@@ -6,6 +6,7 @@ import io.lograft.client.OffsetReset;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import java.time.Duration;
+import java.util.concurrent.Future;
 
 /** Runs {@link KeyedLoad} with Lograft's SDK. */
 final class SdkKeyed implements KeyedLoad.Client {
@@ -26,6 +27,11 @@ final class SdkKeyed implements KeyedLoad.Client {
     @Override
     public void create(String topic, int partitions) {
         cluster.admin().createTopicIfAbsent(NewTopic.of(topic).withPartitions(partitions).withReplication(3));
+    }
+
+    @Override
+    public Future<?> sendTo(String topic, int partition) {
+        return producer.send(ProducerRecord.of(topic, "").withPartition(partition));
     }
 
     @Override
