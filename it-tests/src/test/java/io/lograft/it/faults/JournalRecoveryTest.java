@@ -41,6 +41,7 @@ class JournalRecoveryTest {
     private static final int PARTITIONS = 20;
     private static final int ROUNDS = 10;
     private static final int PAGE_BYTES = 4_096;
+    private static final int TORN_BYTES = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @RegisterExtension
@@ -99,7 +100,7 @@ class JournalRecoveryTest {
         return written;
     }
 
-    /** Cuts each segment back to where its entries in the journal begin. Returns how many it has cut. */
+    /** Cuts each segment off within the first batch that the journal has. Returns how many it has cut. */
     private static int cutSegments(Path logDirectory) throws IOException {
         NioFileStore store = new NioFileStore(logDirectory);
         DirectoryJournals journals = new DirectoryJournals(store);
@@ -108,8 +109,9 @@ class JournalRecoveryTest {
             for (JournalMark mark : JournalMark.among(store.list(TOPIC + "-" + partition))) {
                 String path = String.format(Locale.ROOT, "%s-%d/%020d.log", TOPIC, partition, mark.segmentBase());
                 try (LogFile segment = store.open(path, FileStore.OpenMode.WRITE)) {
-                    segment.truncate(
-                            journals.entriesOf(mark).stored().getFirst().entry().position());
+                    List<Integer> positions = new ArrayList<>();
+                    journals.forEachEntry(mark, (entry, batches) -> positions.add(entry.position()));
+                    segment.truncate(positions.getFirst() + TORN_BYTES);
                     count++;
                 }
             }

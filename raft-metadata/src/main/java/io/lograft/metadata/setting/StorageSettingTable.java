@@ -1,6 +1,7 @@
 package io.lograft.metadata.setting;
 
 import static io.lograft.metadata.setting.AllowedValues.list;
+import static io.lograft.metadata.setting.NumberRange.ints;
 import static io.lograft.metadata.setting.NumberRange.intsFrom;
 import static io.lograft.metadata.setting.NumberRange.longsFrom;
 import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
@@ -23,7 +24,7 @@ public final class StorageSettingTable {
                     + " default is half of the limit of the process (ulimit -n), less 512 for connections and metadata,"
                     + " and at most 4096.");
 
-    public static final Setting<Integer> JOURNAL_BYTES = ROWS.broker("log.journal.bytes", intsFrom(0))
+    public static final Setting<Integer> JOURNAL_BYTES = ROWS.broker("log.journal.bytes", ints(0, 1 << 30))
             .byDefault(64 << 20)
             .described("The size of the journal in each log directory, which lets all partitions there share one fsync."
                     + " It takes at most a hundredth of the disk. With 0, each partition fsyncs its own files.");

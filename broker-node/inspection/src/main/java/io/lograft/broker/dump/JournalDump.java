@@ -87,7 +87,12 @@ final class JournalDump {
             out.file(path, "journal", file.sizeBytes());
             JournalContents contents = settled(id, file);
             for (JournalContents.Block block : contents.blocks()) {
-                block(file, block);
+                Optional<List<JournalContents.Stored>> entries = contents.entriesOf(block, file::read);
+                if (entries.isPresent()) {
+                    block(file, block, entries.get());
+                } else {
+                    out.notice(path, block.position(), -1, "the broker has overwritten this block meanwhile");
+                }
             }
             contents.damage().ifPresent(damage -> out.problem(path, -1, -1, damage));
         }
@@ -105,15 +110,16 @@ final class JournalDump {
         }
     }
 
-    private void block(ReadOnlyFile file, JournalContents.Block block) throws IOException {
+    private void block(ReadOnlyFile file, JournalContents.Block block, List<JournalContents.Stored> entries)
+            throws IOException {
         out.content(new Document(
                 "journal-block",
                 new BlockFields(
                         block.position(),
                         block.header().sequence(),
                         block.header().neededFrom(),
-                        block.entries().size())));
-        for (JournalContents.Stored stored : block.entries()) {
+                        entries.size())));
+        for (JournalContents.Stored stored : entries) {
             JournalEntry entry = stored.entry();
             out.content(new Document(
                     "journal-entry",
@@ -160,9 +166,12 @@ final class JournalDump {
         try (ReadOnlyFile file = opened.get()) {
             JournalContents contents = settled(id, file);
             Map<Long, Long> offsets = new HashMap<>();
-            contents.entriesByMark()
-                    .forEach((mark, stored) ->
-                            offsets.put(mark, stored.getFirst().baseOffset()));
+            for (JournalContents.Block block : contents.blocks()) {
+                // The batches of a block that has been overwritten are durable in their segments.
+                contents.entriesOf(block, file::read)
+                        .orElse(List.of())
+                        .forEach(stored -> offsets.putIfAbsent(stored.entry().mark(), stored.baseOffset()));
+            }
             return new Summary(offsets, contents.damage());
         }
     }

@@ -4,12 +4,12 @@ import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.LogFile;
 import io.lograft.broker.log.journal.DirectoryJournals;
-import io.lograft.broker.log.journal.JournalContents;
 import io.lograft.broker.log.journal.JournalEntry;
 import io.lograft.broker.log.journal.JournalMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Puts the batches that a journal has for a log back into their segment, before {@link LogRecovery} looks at it. It may be
@@ -33,43 +33,37 @@ final class JournalReplay {
     static JournalReplay run(PartitionFiles files, DirectoryJournals journals) throws IOException {
         JournalReplay replay = new JournalReplay(files);
         for (JournalMark mark : replay.marks) {
-            replay.replay(mark, journals.entriesOf(mark));
+            replay.replay(mark, journals);
         }
         return replay;
     }
 
-    private void replay(JournalMark mark, DirectoryJournals.Entries entries) throws IOException {
-        if (entries.damage().isPresent()) {
+    private void replay(JournalMark mark, DirectoryJournals journals) throws IOException {
+        Optional<String> damage = journals.damageOf(mark);
+        if (damage.isPresent()) {
             throw new CorruptLogException(
                     mark.journal().fileName(),
                     0,
                     mark.segmentBase(),
-                    entries.damage().get() + "; " + files.directory() + " relies on this journal");
-        }
-        for (JournalContents.Stored stored : entries.stored()) {
-            endOffset = Math.max(endOffset, stored.entry().nextOffset());
+                    damage.get() + "; " + files.directory() + " relies on this journal");
         }
         String path = files.path(mark.segmentBase(), PartitionFiles.LOG_SUFFIX);
-        // Without the segment, the recovery finds out by the end offset whether records are missing.
-        if (files.store().exists(path)) {
-            try (LogFile segment = files.store().open(path, FileStore.OpenMode.WRITE)) {
-                restore(segment, mark, entries.stored());
-                segment.force();
-            }
+        if (!files.store().exists(path)) {
+            // The recovery finds out by the end offset whether records are missing.
+            journals.forEachEntry(mark, (entry, batches) -> noteEnd(entry));
+            return;
+        }
+        try (LogFile segment = files.store().open(path, FileStore.OpenMode.WRITE)) {
+            journals.forEachEntry(mark, (entry, batches) -> {
+                noteEnd(entry);
+                rewrite(segment, entry.position(), batches);
+            });
+            segment.force();
         }
     }
 
-    private void restore(LogFile segment, JournalMark mark, List<JournalContents.Stored> entries) throws IOException {
-        if (entries.isEmpty()) {
-            return;
-        }
-        try (LogFile journal = files.store().open(mark.journal().fileName(), FileStore.OpenMode.READ)) {
-            for (JournalContents.Stored stored : entries) {
-                JournalEntry entry = stored.entry();
-                ByteBuffer batches = read(journal, stored.batchesPosition(), entry.sizeBytes());
-                rewrite(segment, entry.position(), batches);
-            }
-        }
+    private void noteEnd(JournalEntry entry) {
+        endOffset = Math.max(endOffset, entry.nextOffset());
     }
 
     /**

@@ -20,18 +20,9 @@ public final class DirectoryJournals {
     /** On a small disk, the journal takes at most this part. */
     private static final int DISK_PART = 100;
 
-    /**
-     * What a former journal has for one mark.
-     *
-     * @param damage empty if the entries are complete
-     */
-    public record Entries(List<JournalContents.Stored> stored, Optional<String> damage) {}
-
-    private record Former(Map<Long, List<JournalContents.Stored>> entries, Optional<String> damage) {}
-
     private final FileStore store;
     private final List<JournalId> former;
-    private final Map<JournalId, Former> read = new HashMap<>();
+    private final Map<JournalId, JournalIndex> read = new HashMap<>();
     /** Null unless this process has one. */
     private LogJournal own;
 
@@ -54,29 +45,38 @@ public final class DirectoryJournals {
         return Optional.ofNullable(own);
     }
 
-    /** The entries to replay for a mark. One of this process has none, because its segment has lost nothing. */
-    public synchronized Entries entriesOf(JournalMark mark) throws IOException {
-        if (isOwn(mark.journal())) {
-            return new Entries(List.of(), Optional.empty());
-        }
-        if (!read.containsKey(mark.journal())) {
-            read.put(mark.journal(), read(mark.journal()));
-        }
-        Former found = read.get(mark.journal());
-        return new Entries(found.entries().getOrDefault(mark.number(), List.of()), found.damage());
+    /** Why the journal that a mark names cannot be replayed. Empty if it can. */
+    public Optional<String> damageOf(JournalMark mark) throws IOException {
+        return indexOf(mark.journal()).damage();
     }
 
-    private boolean isOwn(JournalId id) {
-        return own != null && own.id().equals(id);
+    /** Reads the entries to replay for a mark, in the order of writing. */
+    public void forEachEntry(JournalMark mark, JournalIndex.Reader reader) throws IOException {
+        JournalIndex index = indexOf(mark.journal());
+        if (index.hasEntries(mark)) {
+            try (LogFile file = store.open(mark.journal().fileName(), FileStore.OpenMode.READ)) {
+                index.forEach(mark, file::read, reader);
+            }
+        }
     }
 
-    private Former read(JournalId id) throws IOException {
+    /** The journal of this process has nothing to replay, because its segments have lost nothing. */
+    private synchronized JournalIndex indexOf(JournalId id) throws IOException {
+        if (own != null && own.id().equals(id)) {
+            return JournalIndex.EMPTY;
+        }
+        if (!read.containsKey(id)) {
+            read.put(id, read(id));
+        }
+        return read.get(id);
+    }
+
+    private JournalIndex read(JournalId id) throws IOException {
         if (!store.exists(id.fileName())) {
-            return new Former(Map.of(), Optional.of("the file is missing"));
+            return JournalIndex.damaged("the file is missing");
         }
         try (LogFile file = store.open(id.fileName(), FileStore.OpenMode.READ)) {
-            JournalContents contents = JournalContents.read(id, file::read, file.sizeBytes());
-            return new Former(contents.entriesByMark(), contents.damage());
+            return JournalIndex.read(id, file::read, file.sizeBytes());
         }
     }
 

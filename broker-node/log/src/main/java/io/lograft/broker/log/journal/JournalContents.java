@@ -5,12 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
- * What a journal's file holds, for a recovery or a dump. Immutable.
+ * Which blocks a journal's file holds, for a recovery or a dump. Their entries stay in the file, because there may be
+ * millions. Immutable.
  *
  * <p>A block is written only after the one before it is durable, so only the newest can be torn. The newest whole block
  * says from which one on the blocks are needed. If one of those is missing, the journal is damaged.
@@ -18,12 +17,14 @@ import java.util.stream.Collectors;
  * @param blocks the blocks that are needed, the oldest first
  * @param damage empty for a sound journal
  */
-public record JournalContents(List<Block> blocks, Optional<String> damage) {
+public record JournalContents(JournalId id, List<Block> blocks, Optional<String> damage) {
     /** A whole block, and where it begins in the file. */
-    public record Block(JournalBlock header, long position, List<Stored> entries) {}
+    public record Block(JournalBlock header, long position) {}
 
     /** An entry, where its batches begin in the journal's file, and the offset of the first. */
     public record Stored(JournalEntry entry, long batchesPosition, long baseOffset) {}
+
+    private record WholeBlock(Block block, List<Stored> entries) {}
 
     /** Fills a buffer from a position of the file, as far as the file goes. */
     @FunctionalInterface
@@ -35,21 +36,28 @@ public record JournalContents(List<Block> blocks, Optional<String> damage) {
         List<Block> found = new ArrayList<>();
         long position = 0;
         while (position < sizeBytes) {
-            Optional<Block> block = blockAt(id, file, position);
+            Optional<Block> block = blockAt(id, file, position).map(WholeBlock::block);
             block.ifPresent(found::add);
             position += JournalBlock.sizeBytes(
                     block.map(whole -> whole.header().entriesBytes()).orElse(0));
         }
         if (found.isEmpty()) {
-            return new JournalContents(List.of(), Optional.of("it has no whole block"));
+            return new JournalContents(id, List.of(), Optional.of("it has no whole block"));
         }
         found.sort(Comparator.comparingLong(block -> block.header().sequence()));
         long neededFrom = found.getLast().header().neededFrom();
         found.removeIf(block -> block.header().sequence() < neededFrom);
-        return new JournalContents(List.copyOf(found), firstGap(found, neededFrom));
+        return new JournalContents(id, List.copyOf(found), firstGap(found, neededFrom));
     }
 
-    private static Optional<Block> blockAt(JournalId id, Source file, long position) throws IOException {
+    /** Reads the entries of one of the blocks. Empty if the block has been overwritten since it was found. */
+    public Optional<List<Stored>> entriesOf(Block block, Source file) throws IOException {
+        return blockAt(id, file, block.position())
+                .filter(found -> found.block().equals(block))
+                .map(WholeBlock::entries);
+    }
+
+    private static Optional<WholeBlock> blockAt(JournalId id, Source file, long position) throws IOException {
         JournalBlock header = JournalBlock.peek(bytes(file, position, JournalBlock.HEADER_BYTES), id)
                 .orElse(null);
         if (header == null) {
@@ -69,10 +77,10 @@ public record JournalContents(List<Block> blocks, Optional<String> damage) {
             entries.add(new Stored(entry, position + block.position(), block.getLong(block.position())));
             block.position(block.position() + entry.sizeBytes());
         }
-        return Optional.of(new Block(header, position, List.copyOf(entries)));
+        return Optional.of(new WholeBlock(new Block(header, position), entries));
     }
 
-    private static ByteBuffer bytes(Source file, long position, int count) throws IOException {
+    static ByteBuffer bytes(Source file, long position, int count) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(count);
         file.read(bytes, position);
         return bytes.flip();
@@ -89,12 +97,5 @@ public record JournalContents(List<Block> blocks, Optional<String> damage) {
             expected = block.header().sequence() + 1;
         }
         return Optional.empty();
-    }
-
-    /** The entries by the number of their mark, each list in the order of writing. */
-    public Map<Long, List<Stored>> entriesByMark() {
-        return blocks.stream()
-                .flatMap(block -> block.entries().stream())
-                .collect(Collectors.groupingBy(stored -> stored.entry().mark()));
     }
 }

@@ -1,0 +1,78 @@
+package io.lograft.broker.log.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the entries of each mark in the journal of a crashed process. It keeps only their positions, so it takes 4 bytes
+ * of heap for an entry that has more than 100 in the file. Immutable.
+ */
+public final class JournalIndex {
+    /** Takes an entry with its batches. */
+    @FunctionalInterface
+    public interface Reader {
+        void accept(JournalEntry entry, ByteBuffer batches) throws IOException;
+    }
+
+    static final JournalIndex EMPTY = new JournalIndex(Map.of(), Optional.empty());
+
+    /** By the number of the mark, in the order of writing. */
+    private final Map<Long, int[]> positions;
+
+    private final Optional<String> damage;
+
+    private JournalIndex(Map<Long, int[]> positions, Optional<String> damage) {
+        this.positions = positions;
+        this.damage = damage;
+    }
+
+    static JournalIndex damaged(String damage) {
+        return new JournalIndex(Map.of(), Optional.of(damage));
+    }
+
+    static JournalIndex read(JournalId id, JournalContents.Source file, long sizeBytes) throws IOException {
+        JournalContents contents = JournalContents.read(id, file, sizeBytes);
+        if (contents.damage().isPresent()) {
+            return damaged(contents.damage().get());
+        }
+        Map<Long, IntStream.Builder> found = new HashMap<>();
+        for (JournalContents.Block block : contents.blocks()) {
+            Optional<List<JournalContents.Stored>> entries = contents.entriesOf(block, file);
+            if (entries.isEmpty()) {
+                return damaged("the block at position " + block.position() + " has changed while it was read");
+            }
+            for (JournalContents.Stored stored : entries.get()) {
+                found.computeIfAbsent(stored.entry().mark(), mark -> IntStream.builder())
+                        .add(Math.toIntExact(stored.batchesPosition() - JournalEntry.HEADER_BYTES));
+            }
+        }
+        Map<Long, int[]> positions = new HashMap<>();
+        for (Long mark : List.copyOf(found.keySet())) {
+            positions.put(mark, found.remove(mark).build().toArray());
+        }
+        return new JournalIndex(positions, Optional.empty());
+    }
+
+    /** Empty if the entries are complete. */
+    Optional<String> damage() {
+        return damage;
+    }
+
+    boolean hasEntries(JournalMark mark) {
+        return positions.containsKey(mark.number());
+    }
+
+    /** Reads the entries of a mark that {@link #hasEntries}, in the order of writing. */
+    void forEach(JournalMark mark, JournalContents.Source file, Reader reader) throws IOException {
+        for (int position : positions.get(mark.number())) {
+            JournalEntry entry = JournalEntry.read(JournalContents.bytes(file, position, JournalEntry.HEADER_BYTES));
+            reader.accept(
+                    entry, JournalContents.bytes(file, (long) position + JournalEntry.HEADER_BYTES, entry.sizeBytes()));
+        }
+    }
+}
