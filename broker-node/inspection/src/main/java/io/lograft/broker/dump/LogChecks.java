@@ -109,7 +109,7 @@ final class LogChecks {
             out.problem(path, frame.position(), frame.baseOffset(), "leader epoch " + epoch + " follows " + lastEpoch);
         }
         lastEpoch = Math.max(lastEpoch, epoch);
-        boolean isRecorded = surroundings.isClean() || frame.lastOffset() < surroundings.durableOffset();
+        boolean isRecorded = surroundings.isClean() || frame.lastOffset() < surroundings.recoveryPoint();
         if (surroundings.epochs().isEmpty() || !isRecorded || epoch < 0) {
             return;
         }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
  * @param durableOffset all below was flushed, or committed, by the last checkpoint, and is not left to a journal
  * @param compactedTo gaps between batches below this are legal
  * @param logStartOffset by the last checkpoint
+ * @param recoveryPoint the leader epoch checkpoint is complete below it
  * @param epochs from the leader epoch checkpoint; empty where it is missing or damaged
  */
 record PartitionContext(
@@ -26,6 +27,7 @@ record PartitionContext(
         long durableOffset,
         long compactedTo,
         long logStartOffset,
+        long recoveryPoint,
         Optional<EpochHistory> epochs) {
 
     static PartitionContext of(String directory, boolean isCompacted, long journaledFrom) throws IOException {
@@ -36,6 +38,7 @@ record PartitionContext(
         long durable = isPartition ? Math.min(journaledFrom, durableOffset(parent, name, directory)) : 0;
         boolean isClean = ReadOnlyFiles.exists(parent + "/" + FileNames.CLEAN)
                 || ReadOnlyFiles.exists(parent + "/" + FileNames.KAFKA_CLEAN);
+        long recoveryPoint = isPartition ? TextFile.checkpointed(parent + "/" + FileNames.RECOVERY_POINTS, name) : 0;
         Optional<EpochHistory> epochs =
                 TextFile.checkpoint(directory + "/" + FileNames.EPOCHS).flatMap(EpochHistory::parse);
         return new PartitionContext(
@@ -45,6 +48,7 @@ record PartitionContext(
                 durable,
                 isCompacted ? Long.MAX_VALUE : compactedTo(parent, name, directory, isPartition),
                 isPartition ? TextFile.checkpointed(parent + "/" + FileNames.LOG_STARTS, name) : 0,
+                Math.min(recoveryPoint, durable),
                 epochs);
     }
 

@@ -52,7 +52,7 @@ final class SegmentDump {
     static void dumpBatches(DumpOutput out, ReadOnlyFile file, long baseOffset, long position, long sizeBytes)
             throws IOException {
         PartitionContext alone =
-                new PartitionContext(FileNames.parent(file.path()), List.of(), true, 0, 0, 0, Optional.empty());
+                new PartitionContext(FileNames.parent(file.path()), List.of(), true, 0, 0, 0, 0, Optional.empty());
         SegmentDump dump = new SegmentDump(out, alone, new LogChecks(out, alone));
         dump.path = file.path();
         dump.base = baseOffset;

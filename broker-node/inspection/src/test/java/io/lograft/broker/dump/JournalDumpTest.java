@@ -43,7 +43,7 @@ final class JournalDumpTest {
         segment = root.toPath().resolve("orders-0").resolve(FileNames.offsetName(active.baseOffset(), FileNames.LOG));
         forcedBytes = active.sizeBytes();
         for (int i = 0; i < ROUNDS; i++) {
-            sample.append(25 + i);
+            sample.append(25 + i, 20 + i);
             FlushRound round = sample.orders.beginFlush(Optional.of(journal));
             journal.write(List.of(round.journalWrite().orElseThrow()));
             assertThat(sample.orders.completeFlush(round)).isTrue();
@@ -63,6 +63,13 @@ final class JournalDumpTest {
                 .hasSize(ROUNDS)
                 .allMatch(line -> line.contains("topicId=" + SampleDirectory.ORDERS_ID + " partition=0 mark=1 "));
         assertThat(result.kind("record")).anyMatch(line -> line.contains("value 26/2"));
+    }
+
+    @Test
+    void leaderEpochsAboveTheRecoveryPointNeedNotBeInTheirFile() throws IOException {
+        assertThat(Files.readString(segment.resolveSibling(FileNames.EPOCHS))).doesNotContain("\n20 ");
+
+        assertThat(Dumps.verify(root).kind("problem")).isEmpty();
     }
 
     @Test

@@ -71,6 +71,10 @@ public final class SampleDirectory {
 
     /** Appends batch i; the codec, producer, epoch and time come from the number. */
     void append(int i) throws IOException {
+        append(i, 1 + Math.min(i / 10, EPOCHS - 1) * 2);
+    }
+
+    void append(int i, int leaderEpoch) throws IOException {
         Compression codec = CODECS.get(i % CODECS.size());
         BatchOptions options =
                 i % 3 == 0 ? BatchOptions.idempotent(codec, 4000 + i % 2, (short) 1, i) : BatchOptions.plain(codec);
@@ -81,7 +85,7 @@ public final class SampleDirectory {
             byte[] value = i % 7 == 6 ? new byte[] {(byte) 0xff, 0, (byte) i} : bytes("value " + i + "/" + j);
             builder.append(timestampMs + j, key, value, List.of(new RecordHeader("n", bytes(Integer.toString(i)))));
         }
-        orders.appendAsLeader(ByteBuffer.wrap(builder.build(options)), 1 + Math.min(i / 10, EPOCHS - 1) * 2, 900 + i);
+        orders.appendAsLeader(ByteBuffer.wrap(builder.build(options)), leaderEpoch, 900 + i);
     }
 
     private void appendGroups() throws IOException {

@@ -28,6 +28,9 @@ import java.util.TreeSet;
  * <p>Snapshots within a segment, every few megabytes, prove nothing and are not forced: they bound how much has to be
  * read after the process was killed. The newest one at or below the recorded recovery point is kept, and those after
  * it.
+ *
+ * <p>A new leader epoch need not be in its file for the journal to take its batches. The recovery point stays below it
+ * until then, and above that a recovery takes the epochs from the batches.
  */
 final class FlushLedger {
 
@@ -55,6 +58,10 @@ final class FlushLedger {
 
     private int flushedBytes;
     private EpochHistory writtenEpochs;
+
+    /** The flushed offset from which the file of epochs may lack one. Long.MAX_VALUE if it has all that are flushed. */
+    private long unwrittenEpochsFrom = Long.MAX_VALUE;
+
     private long names;
     private long durableNames;
     private FlushRound underWay;
@@ -89,13 +96,16 @@ final class FlushLedger {
 
     /** All below is durable, in the segments or in the journal, with the side files. */
     long recoveryPoint() {
-        return sealed.isEmpty()
-                ? flushedOffset
-                : Math.min(flushedOffset, sealed.getFirst().baseOffset());
+        long point = Math.min(flushedOffset, unwrittenEpochsFrom);
+        return sealed.isEmpty() ? point : Math.min(point, sealed.getFirst().baseOffset());
+    }
+
+    boolean hasUnwrittenEpochs() {
+        return unwrittenEpochsFrom != Long.MAX_VALUE;
     }
 
     boolean isBehind(long logEndOffset) {
-        return logEndOffset > flushedOffset || !sealed.isEmpty();
+        return logEndOffset > flushedOffset || !sealed.isEmpty() || hasUnwrittenEpochs();
     }
 
     /** A segment is full and another one was made. */
@@ -180,7 +190,10 @@ final class FlushLedger {
                 names,
                 durableNames,
                 link.change(journal, active, unflushedBytes(active)));
-        boolean isOnlyGrowth = sealed.isEmpty() && unforced.isEmpty() && work.epochs() == null && names == durableNames;
+        boolean isOnlyGrowth = sealed.isEmpty()
+                && unforced.isEmpty()
+                && names == durableNames
+                && (work.epochs() == null || epochs.continues(writtenEpochs));
         Optional<JournalWrite> write =
                 journal.filter(usable -> isOnlyGrowth).flatMap(usable -> link.write(usable, active, flushedBytes));
         underWay = new FlushRound(files, work, write, followerCache.take());
@@ -197,14 +210,12 @@ final class FlushLedger {
             return false;
         }
         link.completed(round);
+        noteEpochs(round);
         flushedSegment = work.active();
         flushedBytes = work.activeBytes();
         flushedOffset = Math.max(flushedOffset, work.endOffset());
         durableNames = work.names();
         sealed.removeAll(work.sealed());
-        if (work.epochs() != null) {
-            writtenEpochs = work.epochs();
-        }
         for (Iterator<LogFile> i = unforced.iterator(); i.hasNext(); ) {
             LogFile file = i.next();
             if (work.files().contains(file)) {
@@ -214,6 +225,16 @@ final class FlushLedger {
         }
         writeSnapshots();
         return true;
+    }
+
+    private void noteEpochs(FlushRound round) {
+        EpochHistory epochs = round.work().epochs();
+        if (epochs != null && !round.hasRun()) {
+            unwrittenEpochsFrom = Math.min(unwrittenEpochsFrom, flushedOffset);
+        } else {
+            writtenEpochs = epochs == null ? writtenEpochs : epochs;
+            unwrittenEpochsFrom = Long.MAX_VALUE;
+        }
     }
 
     private void writeSnapshots() throws IOException {
@@ -336,6 +357,7 @@ final class FlushLedger {
         partialBase = -1;
         closeUnforced();
         flushedOffset = offset;
+        unwrittenEpochsFrom = Long.MAX_VALUE;
     }
 
     void closeUnforced() throws IOException {

@@ -48,7 +48,7 @@ public final class FlushRound {
 
     private final Optional<JournalWrite> journalWrite;
     private boolean hasMarked;
-    private boolean isDone;
+    private boolean hasRun;
 
     FlushRound(
             PartitionFiles directory, Work work, Optional<JournalWrite> journalWrite, FollowerCache.Eviction eviction) {
@@ -63,7 +63,7 @@ public final class FlushRound {
         return work.endOffset();
     }
 
-    /** Empty unless the journal can do all the work of this round. */
+    /** Empty unless the journal can make this round's batches durable. */
     public Optional<JournalWrite> journalWrite() {
         return journalWrite;
     }
@@ -88,7 +88,7 @@ public final class FlushRound {
                 || work.marks().ending() != null) {
             directory.store().syncDirectory(directory.directory());
         }
-        isDone = true;
+        hasRun = true;
     }
 
     /** Frees the page cache of what a follower has flushed. After {@link #run}; nothing has to wait for it. */
@@ -100,7 +100,11 @@ public final class FlushRound {
 
     /** True once the round has been run to its end, or the journal has done its work. */
     public boolean isDone() {
-        return isDone || journalWrite.filter(JournalWrite::isDurable).isPresent();
+        return hasRun || journalWrite.filter(JournalWrite::isDurable).isPresent();
+    }
+
+    boolean hasRun() {
+        return hasRun;
     }
 
     boolean hasMarked() {

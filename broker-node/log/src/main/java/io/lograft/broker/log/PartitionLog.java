@@ -379,9 +379,14 @@ public final class PartitionLog {
 
     // ---- flushing and closing
 
-    /** True where something is appended that is not flushed, or a segment is closed whose indexes are not. */
+    /** True if a round has work: batches, the indexes of a closed segment, or {@link #hasUnwrittenEpochs}. */
     public boolean needsFlush() {
         return ledger.isBehind(contents.active().nextOffset());
+    }
+
+    /** True if the journal has taken a new leader epoch. The recovery point waits for a round without the journal. */
+    public boolean hasUnwrittenEpochs() {
+        return ledger.hasUnwrittenEpochs();
     }
 
     /** True if a log that is flushed seldom should not wait any longer: it has closed a segment, or has grown by much. */

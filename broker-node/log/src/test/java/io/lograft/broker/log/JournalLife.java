@@ -92,6 +92,7 @@ final class JournalLife {
         write(8, List.of(second, third));
 
         write(2, all);
+        changeLeader(second);
         truncate(first, 2);
         write(2, all);
         truncateDuringARound(second);
@@ -168,6 +169,13 @@ final class JournalLife {
                 Optional.of(journal),
                 accounts.stream().map(account -> account.log).toList());
         accounts.forEach(account -> account.keptBelow = account.log.flushedOffset());
+    }
+
+    /** The journal takes the new epoch, and a checkpoint is written before the epoch's file is. */
+    private void changeLeader(Account account) throws IOException {
+        account.epoch++;
+        write(2, all);
+        checkpoint();
     }
 
     /** The journal declines rounds then, and the logs force their own segments. */

@@ -9,7 +9,9 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.WholeFile;
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -50,6 +52,25 @@ final class LogJournalTest {
 
         assertThat(store.forces() - forcesBefore).isOne();
         assertThat(logs).allMatch(log -> log.flushedOffset() == 2);
+    }
+
+    @Test
+    void theRecoveryPointWaitsUntilANewLeaderEpochIsInItsFile() throws IOException {
+        for (PartitionLog log : logs) {
+            log.appendAsLeader(Batches.of(1_000, "second"), 4, 1_000);
+        }
+        assertThat(JournalFlushes.flush(Optional.of(journal), logs)).isEqualTo(LOGS);
+        assertThat(store.forces() - forcesBefore).isOne();
+        JournalFlushes.flush(Optional.empty(), logs.subList(1, 2));
+
+        assertThat(logs.get(0).recoveryPoint().offset()).isOne();
+        assertThat(logs.get(1).recoveryPoint().offset()).isEqualTo(2);
+        directory.checkpoint(Map.of(
+                name(0), new LogDirectory.Checkpoint(logs.get(0).recoveryPoint(), 2, 0),
+                name(1), new LogDirectory.Checkpoint(logs.get(1).recoveryPoint(), 2, 0)));
+        for (int partition = 0; partition < 2; partition++) {
+            assertThat(recover(partition).epochs()).containsExactly(new EpochStart(1, 0), new EpochStart(4, 1));
+        }
     }
 
     @Test
@@ -152,6 +173,25 @@ final class LogJournalTest {
         assertThatThrownBy(() -> recover(0))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("is missing");
+    }
+
+    @Test
+    void theManualsStepsKeepWhatASegmentHoldsWithoutItsJournal() throws IOException {
+        write(logs, "second");
+        directory.checkpoint(
+                Map.of(name(0), new LogDirectory.Checkpoint(logs.getFirst().recoveryPoint(), 2, 0)));
+        String segment = "orders-0/00000000000000000000.log";
+        store.cut(segment, (int) store.sizeBytes(segment) - 1);
+        store.delete(journalName());
+        assertThatThrownBy(() -> recover(0, Loss.NONE)).hasMessageContaining("relies on this journal");
+
+        store.delete("orders-0/"
+                + JournalMark.among(store.list("orders-0")).getFirst().fileName());
+        assertThatThrownBy(() -> recover(0, Loss.NONE)).hasMessageContaining(segment + " is damaged");
+        store.delete("recovery-point-offset-checkpoint");
+        store.delete("replication-offset-checkpoint");
+
+        assertThat(recover(0, Loss.NONE).logEndOffset()).isOne();
     }
 
     @Test

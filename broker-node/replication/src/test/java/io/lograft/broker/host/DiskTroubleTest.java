@@ -238,6 +238,22 @@ final class DiskTroubleTest {
         return new PartitionId(TOPIC, partition);
     }
 
+    /** The same replica after this broker has been elected its leader. */
+    static ReplicaSpec inNextEpoch(ReplicaSpec spec) {
+        PartitionConfiguration old = spec.configuration();
+        PartitionConfiguration next = new PartitionConfiguration(
+                old.self(),
+                old.selfBrokerEpoch(),
+                Optional.of(SELF),
+                old.leaderEpoch() + 1,
+                old.partitionEpoch() + 1,
+                old.replicas(),
+                old.minimum(),
+                old.flushMode(),
+                old.lastUncleanEpoch());
+        return new ReplicaSpec(spec.id(), spec.name(), spec.log(), spec.produce(), next);
+    }
+
     /** Led by this broker alone in the set; another is eligible and could take over. */
     static ReplicaSpec spec(int partition, FlushMode flushMode) {
         PartitionConfiguration configuration = new PartitionConfiguration(

@@ -57,6 +57,24 @@ final class FsyncCountTest {
     }
 
     @Test
+    void theFirstWritesOfNewLeadersShareOneFsyncAndTheirEpochsAreRecordedWithinTenSeconds() throws IOException {
+        start(FlushMode.COMMIT);
+        specs.replaceAll(DiskTroubleTest::inNextEpoch);
+        specs.forEach(broker::configure);
+        long before = disk.forces();
+
+        writeToAll();
+
+        assertAllAcknowledged(PARTITIONS);
+        assertThat(disk.forces() - before).isOne();
+        assertThat(recoveryPoints()).containsOnly(1L);
+        broker.pass(1_000);
+        assertThat(recoveryPoints()).filteredOn(point -> point == 2).hasSize(PARTITIONS / 10);
+        broker.pass(9_000);
+        assertThat(recoveryPoints()).containsOnly(2L);
+    }
+
+    @Test
     void noJournalIsWrittenWhileAnOlderBrokerMayBeStartedOnTheDirectory() throws IOException {
         broker.allowsJournal = false;
         start(FlushMode.COMMIT);
@@ -130,6 +148,12 @@ final class FsyncCountTest {
                             () -> {}));
         }
         broker.pass(0);
+    }
+
+    private List<Long> recoveryPoints() {
+        return specs.stream()
+                .map(spec -> broker.running(spec).log().recoveryPoint().offset())
+                .toList();
     }
 
     private void assertAllAcknowledged(int count) {

@@ -65,6 +65,12 @@ public final class EpochHistory {
         return at < 0 ? -1 : starts.get(at).epoch();
     }
 
+    /** True if this history has all epochs of the other one, and perhaps later ones. */
+    public boolean continues(EpochHistory earlier) {
+        return starts.size() >= earlier.starts.size()
+                && starts.subList(0, earlier.starts.size()).equals(earlier.starts);
+    }
+
     /** A record of this epoch is appended at this offset. */
     public EpochHistory appended(int epoch, long offset) {
         if (epoch == lastEpoch()) {

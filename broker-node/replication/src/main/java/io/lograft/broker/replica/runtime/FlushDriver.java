@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 final class FlushDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FlushDriver.class);
     private static final long ROOM_RETRY_MS = 1_000;
-    /** With {@code flush.mode=os}, a log that grows slowly is flushed once in so many ticks. */
+    /**
+     * Work that no acknowledgement waits for is done once in so many ticks: flushing a log with {@code flush.mode=os}
+     * that grows slowly, and writing a new leader epoch to its file.
+     */
     private static final int LAZY_TICKS = 10;
 
     private final ReplicaContext partition;
@@ -57,6 +60,7 @@ final class FlushDriver {
         // A write that found no room may have closed a segment, which cannot be deleted before its round.
         isWanted |= log.hasMuchToFlush();
         ticks = (ticks + 1) % LAZY_TICKS;
+        isWanted |= ticks == 0 && log.hasUnwrittenEpochs();
         isLazyRoundDue |= ticks == 0 && isWanted;
         startIfNeeded();
     }
@@ -75,11 +79,12 @@ final class FlushDriver {
         if (isLazy && !isLazyRoundDue && !log.hasMuchToFlush()) {
             return;
         }
+        boolean bypassesJournal = isLazy || (isLazyRoundDue && log.hasUnwrittenEpochs());
         isWanted = false;
         isLazyRoundDue = false;
         rounds.begin();
-        FlushRound round =
-                log.beginFlush(isLazy ? Optional.empty() : partition.turns().journal());
+        FlushRound round = log.beginFlush(
+                bypassesJournal ? Optional.empty() : partition.turns().journal());
         if (round.journalWrite().isPresent()) {
             partition.turns().toJournal(new JournalDriver.Round(this, round));
         } else {
