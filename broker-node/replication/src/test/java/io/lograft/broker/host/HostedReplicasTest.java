@@ -116,6 +116,33 @@ final class HostedReplicasTest {
         assertThat(broker.requests).isEmpty();
     }
 
+    @Test
+    void aLogThatAStartFindsDamagedIsKeptUntilItsPartitionHasALeader() throws IOException {
+        restartWithACutSegment();
+        broker.configure(OLD);
+        broker.stop();
+
+        assertThat(broker.first.isMarkedClean()).isFalse();
+        broker.start();
+        broker.configure(OLD);
+        assertThat(broker.registry.all()).isEmpty();
+        assertThat(files.exists("orders-0/00000000000000000001.log")).isTrue();
+
+        broker.configure(DiskTroubleTest.inNextEpoch(OLD));
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void aDamagedLogThatIsKeptGoesWithItsTopic() throws IOException {
+        restartWithACutSegment();
+        broker.configure(OLD);
+
+        broker.remove(OLD);
+
+        assertThat(files.exists("orders-0")).isFalse();
+        assertThat(broker.replicas.life(OLD.name())).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"orders-0/partition.metadata", "orders-0/00000000000000000000.log"})
     void aFileThatCannotBeUsedKeepsOneReplicaOfflineUntilItCan(String denied) throws IOException {
@@ -430,6 +457,12 @@ final class HostedReplicasTest {
     private void restartWithout(String denied) throws IOException {
         broker.stop();
         broker.first.isDenied = path -> path.startsWith(denied);
+        broker.start();
+    }
+
+    private void restartWithACutSegment() throws IOException {
+        broker.stop();
+        files.cut("orders-0/00000000000000000000.log", 100);
         broker.start();
     }
 

@@ -13,7 +13,7 @@ public record IdleFiles(Optional<PartitionId> id, Condition condition) {
     public enum Condition {
         /** A whole log. */
         RECOVERED,
-        /** Lost: the broker reports that before it is let in, and an empty log takes their place. */
+        /** Lost: the broker reports that before it is let in, and an empty log takes their place once there is a leader. */
         DAMAGED,
         /** Cannot be opened, and may be whole all the same. */
         UNREADABLE,

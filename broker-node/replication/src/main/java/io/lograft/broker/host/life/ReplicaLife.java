@@ -18,6 +18,8 @@ import java.util.Optional;
  * state             when                                    then
  * IDLE              wanted, unassigned, its old log gone    CHOOSING
  *                   wanted, no old files in the way         OPENING
+ *                   wanted, damaged files, no leader        KEPT_DAMAGED
+ * KEPT_DAMAGED      the partition has a leader              LEAVING
  * CHOOSING          the metadata name a directory           IDLE
  * OPENING           the log is open                         RUNNING
  *                   no room | bad files | failed directory  WAITING_FOR_ROOM | UNUSABLE | OFFLINE
@@ -38,6 +40,7 @@ public final class ReplicaLife {
     /** A row of the table. */
     public enum State {
         IDLE,
+        KEPT_DAMAGED,
         CHOOSING,
         OPENING,
         WAITING_FOR_ROOM,
@@ -105,6 +108,11 @@ public final class ReplicaLife {
                     leave(effects);
                 }
             }
+            case KEPT_DAMAGED -> {
+                if (isDisplaced() || hasLeader()) {
+                    leave(effects);
+                }
+            }
             case GIVEN_UP -> replaceIfForgotten(effects);
             case OPENING, MOVING, HALTING, LEAVING -> {} // The outcome comes first.
         }
@@ -165,9 +173,26 @@ public final class ReplicaLife {
         }
         switch (conditionIn(wanted.directory()).orElse(Condition.RECOVERED)) {
             case RECOVERED, UNREADABLE -> open(effects);
-            case DAMAGED -> delete(wanted.place(), effects);
+            case DAMAGED -> deleteOnceThereIsALeader(effects);
             case DELETING, UNDELETED -> {} // The name is still taken.
         }
+    }
+
+    /** Without a leader nothing can refill the replica, and its files may be the last that an operator can rescue. */
+    private void deleteOnceThereIsALeader(List<LifeEffect> effects) {
+        if (hasLeader()) {
+            delete(wanted.place(), effects);
+            return;
+        }
+        state = State.KEPT_DAMAGED;
+        place = wanted.place();
+        effects.add(new LifeEffect.Report(
+                Level.WARNING,
+                "the damaged files are kept while the partition has no leader; an unclean election deletes them"));
+    }
+
+    private boolean hasLeader() {
+        return wanted.spec().configuration().leader().isPresent();
     }
 
     /**
@@ -381,7 +406,7 @@ public final class ReplicaLife {
     public boolean allowsCleanStopOf(DirectoryId directory) {
         boolean isUnsound = switch (state) {
             case HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
-            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING -> false;
+            case IDLE, KEPT_DAMAGED, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING -> false;
         };
         IdleFiles files = idleFiles.get(directory);
         return !isUnsound && (files == null || !files.needRecovery());
