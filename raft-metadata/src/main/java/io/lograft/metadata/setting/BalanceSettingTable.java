@@ -31,13 +31,14 @@ public final class BalanceSettingTable {
             .byDefault(80)
             .changes(AT_RUN_TIME)
             .described("Replicas move off a disk that is fuller than this, until it is 5 points below. Healing may"
-                    + " fill a disk halfway from here to 100 percent. The controller's value applies.");
+                    + " fill a disk halfway from here to 100 percent. With 100, a replica may move to any disk that it"
+                    + " fits on. The controller's value applies.");
 
     public static final Setting<Long> COPY_RATE = ROWS.broker("balance.copy.bytes.per.second", longsFrom(1_000))
             .byDefault(50_000_000)
             .changes(AT_RUN_TIME)
             .described("How fast this broker sends old records to replicas that catch up, and how fast it receives"
-                    + " them. New records do not count. The broker sends more slowly while its commits are slow.");
+                    + " them. New records do not count. The broker lowers both rates while its commits are slow.");
 
     private BalanceSettingTable() {}
 

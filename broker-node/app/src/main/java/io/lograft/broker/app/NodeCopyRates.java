@@ -4,7 +4,7 @@ import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.balance.BalanceSettings;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.broker.replica.transport.CopySlowdown;
+import io.lograft.broker.replica.transport.CopyRates;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.function.Function;
@@ -16,20 +16,19 @@ final class NodeCopyRates {
     private final ClusterMember member;
     private final MicrometerMetrics metrics;
     private final Function<ClusterImage, BalanceSettings> settings;
-    private final CopySlowdown slowdown = new CopySlowdown();
+    private final CopyRates rates;
     private MicrometerMetrics.Commits commits = new MicrometerMetrics.Commits(0, 0);
-    private long reservedBytes;
-    private volatile double share = 1;
 
     NodeCopyRates(ClusterMember member, MicrometerMetrics metrics, Function<ClusterImage, BalanceSettings> settings) {
         this.member = member;
         this.metrics = metrics;
         this.settings = settings;
+        this.rates = new CopyRates(member.followers().throttle(), member.leaders().intake());
     }
 
     /** To be called before the session starts, so that a broker that refills is throttled from its first byte. */
     void start() {
-        metrics.register(Metric.COPY_RATE, () -> share);
+        metrics.register(Metric.COPY_RATE, rates::share);
         member.session().addListener((before, now, records) -> {
             if (before.metadataVersion() != now.metadataVersion()) {
                 limit(now);
@@ -40,10 +39,8 @@ final class NodeCopyRates {
 
     private void look() {
         MicrometerMetrics.Commits commitsNow = metrics.commits();
-        long reservedNow = member.followers().throttle().reservedBytes();
-        share = slowdown.next(commitsNow.meanMsSince(commits), reservedNow > reservedBytes);
+        rates.observe(commitsNow.meanMsSince(commits));
         commits = commitsNow;
-        reservedBytes = reservedNow;
         limit(member.session().image());
     }
 
@@ -52,7 +49,6 @@ final class NodeCopyRates {
         long rate = image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
                 ? 0
                 : settings.apply(image).copyBytesPerSecond();
-        member.followers().throttle().limit(rate, share);
-        member.leaders().intake().limit(rate);
+        rates.limit(rate);
     }
 }

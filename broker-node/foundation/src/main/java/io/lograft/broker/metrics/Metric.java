@@ -82,7 +82,7 @@ public enum Metric {
             Section.BROKER,
             Type.GAUGE,
             "lograft_copy_rate_ratio",
-            "The part of balance.copy.bytes.per.second that this broker may send. It is below 1 while copies slow its commits down."),
+            "The part of balance.copy.bytes.per.second that this broker may send and receive. It is below 1 while copies slow its commits down."),
     STALLED_VOTERS(Section.BROKER, Type.GAUGE, "lograft_stalled_voters", "Voters whose metadata log does not advance."),
     IS_WITHOUT_ITS_VOTE(
             Section.BROKER,

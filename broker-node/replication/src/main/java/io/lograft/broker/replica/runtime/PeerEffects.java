@@ -131,7 +131,7 @@ final class PeerEffects {
         return allowances
                 .computeIfAbsent(append.follower(), follower -> new CopyAllowance(throttle))
                 .ask(
-                        new CopyThrottle.Limits(append.follower(), ownRate, stream.grantedRate()),
+                        new CopyThrottle.Limits(append.follower(), ownRate, stream.grant()),
                         Math.clamp(bytesFrom(append.fromOffset()), 1, append.maxBytes()),
                         log.sizeBytes(),
                         partition.loop().clock().nowMs());

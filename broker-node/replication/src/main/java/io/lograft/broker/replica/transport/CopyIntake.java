@@ -13,17 +13,30 @@ public final class CopyIntake {
     private static final long IDLE_MS = 2_000;
 
     private final Map<BrokerId, Long> heardMs = new HashMap<>();
-    private volatile long bytesPerSecond;
+    private long bytesPerSecond;
+    private double share = 1;
+    private long receivedCount;
 
-    /** Sets the rate, or lifts it with 0. */
-    public void limit(long rate) {
+    /**
+     * Sets the rate, or lifts it with 0.
+     *
+     * @param usableShare of this rate that may be used now
+     */
+    synchronized void limit(long rate, double usableShare) {
         bytesPerSecond = rate;
+        share = usableShare;
     }
 
-    /** The leader has sent old records. Returns the rate that it may send at; 0 for any. */
-    synchronized long received(BrokerId leader, long nowMs) {
+    /** All messages with old records that have ever arrived. */
+    synchronized long receivedCount() {
+        return receivedCount;
+    }
+
+    /** The leader has sent old records. Returns how fast it may go on. */
+    synchronized CopyGrant received(BrokerId leader, long nowMs) {
+        receivedCount++;
         heardMs.put(leader, nowMs);
         heardMs.values().removeIf(timeMs -> timeMs < nowMs - IDLE_MS);
-        return Math.ceilDiv(bytesPerSecond, heardMs.size());
+        return new CopyGrant(Math.ceilDiv(bytesPerSecond, heardMs.size()), share);
     }
 }

@@ -4,7 +4,7 @@ package io.lograft.broker.replica.transport;
  * Slows a broker's copies down while its commits are slow. It learns the usual commit time while nothing is copied. Pure;
  * for one thread, which calls it once a second.
  */
-public final class CopySlowdown {
+final class CopySlowdown {
     /** Copies never stop, as producers are not safe either while a replica is missing. */
     private static final double SHARE_MIN = 1.0 / 8;
 
@@ -27,7 +27,7 @@ public final class CopySlowdown {
      *
      * @param commitMs the mean time of a commit in the last second; NaN if there was none
      */
-    public double next(double commitMs, boolean wasCopying) {
+    double next(double commitMs, boolean wasCopying) {
         boolean isSlow = wasCopying && commitMs > Math.max(SLOW_FACTOR * usualMs, usualMs + SLOW_MS_MIN);
         share = isSlow ? Math.max(SHARE_MIN, share / 2) : Math.min(1, share + RECOVERY_STEP);
         if (!Double.isNaN(commitMs)) {

@@ -28,9 +28,9 @@ public final class CopyThrottle {
      * The limits of one copy.
      *
      * @param ownRate the throttle of its reassignment; 0 for none
-     * @param grantedRate what its receiver takes from this broker; 0 if it has not said
+     * @param grant what its receiver takes from this broker
      */
-    public record Limits(BrokerId receiver, long ownRate, long grantedRate) {}
+    public record Limits(BrokerId receiver, long ownRate, CopyGrant grant) {}
 
     /** Bytes that may be sent once all earlier ones in its lines are served. */
     record Reservation(long ownRate, long bytes, Map<Line, Double> places) {}
@@ -65,7 +65,7 @@ public final class CopyThrottle {
      *
      * @param share of this rate and of the granted ones that may be used now
      */
-    public synchronized void limit(long rate, double share) {
+    synchronized void limit(long rate, double share) {
         bytesPerSecond = rate;
         slowdown = share;
         sender.bytesPerSecond = Math.max(1, rate * share);
@@ -77,7 +77,7 @@ public final class CopyThrottle {
     }
 
     /** All bytes that were ever reserved. */
-    public synchronized long reservedBytes() {
+    synchronized long reservedBytes() {
         return reservedBytes;
     }
 
@@ -88,7 +88,12 @@ public final class CopyThrottle {
     }
 
     private long receiverRate(Limits limits) {
-        return limits.grantedRate() > 0 ? limits.grantedRate() : bytesPerSecond;
+        return limits.grant().bytesPerSecond() > 0 ? limits.grant().bytesPerSecond() : bytesPerSecond;
+    }
+
+    /** One slow disk often delays the commits of both brokers, so their two reductions do not add up. */
+    private double slowedRate(Limits limits) {
+        return Math.max(1, receiverRate(limits) * Math.min(slowdown, limits.grant().share()));
     }
 
     synchronized Reservation reserve(Limits limits, long bytes, long nowMs) {
@@ -105,7 +110,7 @@ public final class CopyThrottle {
                 bytes,
                 Map.of(
                         sender, sender.join(bytes, sender.bytesPerSecond, nowMs),
-                        receiver, receiver.join(bytes, Math.max(1, receiverRate(limits) * slowdown), nowMs)));
+                        receiver, receiver.join(bytes, slowedRate(limits), nowMs)));
     }
 
     /** How long it takes at the present rates until it is the reservation's turn. */

@@ -27,7 +27,7 @@ public final class FollowerStream implements Flushable {
     private final ServerCallStreamObserver<ReplicateResponse> observer;
     private final Set<PartitionId> followed = new HashSet<>();
     private final Set<PartitionId> blocked = new HashSet<>();
-    private volatile long grantedRate;
+    private volatile CopyGrant grant = CopyGrant.NONE;
 
     @GuardedBy("this")
     private ReplicateResponse.Builder collected = ReplicateResponse.newBuilder();
@@ -70,13 +70,13 @@ public final class FollowerStream implements Flushable {
         return kind;
     }
 
-    /** The rate at which the follower's broker takes old records from this one; 0 until it has said. */
-    public long grantedRate() {
-        return grantedRate;
+    /** How fast the follower's broker takes old records from this one. */
+    public CopyGrant grant() {
+        return grant;
     }
 
-    void granted(long bytesPerSecond) {
-        grantedRate = bytesPerSecond;
+    void granted(CopyGrant newest) {
+        grant = newest;
     }
 
     /**

@@ -71,8 +71,8 @@ public final class LeaderStream implements Flushable {
     }
 
     /** Tells the leader with the next message how fast it may send old records. */
-    synchronized void grant(long bytesPerSecond) {
-        collected.setCopyBytesPerSecond(bytesPerSecond);
+    synchronized void grant(CopyGrant grant) {
+        collected.setCopyBytesPerSecond(grant.bytesPerSecond()).setCopyReduction(1 - grant.share());
     }
 
     synchronized void greet(ReplicateRequest.Hello hello) {

@@ -83,7 +83,7 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
                 return;
             }
             if (request.getCopyBytesPerSecond() > 0) {
-                stream.granted(request.getCopyBytesPerSecond());
+                stream.granted(new CopyGrant(request.getCopyBytesPerSecond(), 1 - request.getCopyReduction()));
             }
             try {
                 request.getFollowsList().forEach(this::follow);

@@ -29,7 +29,7 @@ final class CopyThrottleTest {
         private long ownRate;
         private long writeRate;
         private long logBytes = 1_000_000_000_000L;
-        private long grantedRate;
+        private CopyGrant grant = CopyGrant.NONE;
         private long sentBytes;
         private long dueMs;
 
@@ -37,7 +37,7 @@ final class CopyThrottleTest {
             this.from = from;
             this.to = to;
             senders.computeIfAbsent(from, id -> new CopyThrottle()).limit(RATE, 1);
-            receivers.computeIfAbsent(to, id -> new CopyIntake()).limit(RATE);
+            receivers.computeIfAbsent(to, id -> new CopyIntake()).limit(RATE, 1);
             allowance = new CopyAllowance(senders.get(from));
         }
 
@@ -45,13 +45,13 @@ final class CopyThrottleTest {
             logBytes += writeRate / 1_000;
             while (dueMs <= nowMs) {
                 CopyAllowance.Turn turn = allowance.ask(
-                        new CopyThrottle.Limits(new BrokerId(to), ownRate, grantedRate), 1 << 20, logBytes, nowMs);
+                        new CopyThrottle.Limits(new BrokerId(to), ownRate, grant), 1 << 20, logBytes, nowMs);
                 dueMs = nowMs + turn.waitMs();
                 if (turn.bytes() > 0) {
                     int bytes = Math.max(1, turn.bytes() / BATCH_BYTES) * BATCH_BYTES;
                     allowance.sent(bytes);
                     sentBytes += bytes;
-                    grantedRate = grantsArrive ? receivers.get(to).received(new BrokerId(from), nowMs) : 0;
+                    grant = grantsArrive ? receivers.get(to).received(new BrokerId(from), nowMs) : CopyGrant.NONE;
                 }
             }
         }
@@ -64,11 +64,34 @@ final class CopyThrottleTest {
 
     /** Runs for a minute, and returns the rate of all copies as a multiple of {@link #RATE}. */
     private double run() {
+        return run(() -> {});
+    }
+
+    private double run(Runnable eachSecond) {
         copies.forEach(copy -> copy.sentBytes = 0);
         for (long endMs = nowMs + 60_000; nowMs < endMs; nowMs++) {
+            if (nowMs % 1_000 == 0) {
+                eachSecond.run();
+            }
             copies.forEach(Copy::step);
         }
         return copies.stream().mapToLong(copy -> copy.sentBytes).sum() / 60.0 / RATE;
+    }
+
+    /** The same while the commits of these brokers take so long. */
+    private double runWithCommitsOf(double commitMs, CopyRates... brokers) {
+        return run(() -> Stream.of(brokers).forEach(rates -> {
+            rates.observe(commitMs);
+            rates.limit(RATE);
+        }));
+    }
+
+    /** Of a broker whose commits usually take 10 ms. */
+    private CopyRates rates(int broker) {
+        CopyRates rates = new CopyRates(
+                senders.getOrDefault(broker, new CopyThrottle()), receivers.getOrDefault(broker, new CopyIntake()));
+        rates.observe(10);
+        return rates;
     }
 
     @Test
@@ -105,6 +128,23 @@ final class CopyThrottleTest {
         assertThat(copy.sentBytes).isEqualTo(BATCH_BYTES);
         copy.ownRate = 3 * RATE;
         assertThat(run()).isBetween(2.9, 3.05);
+    }
+
+    @Test
+    void aReceiverWithSlowCommitsSlowsAllItsSendersAndRecovers() {
+        IntStream.rangeClosed(1, 3).forEach(leader -> copy(leader, 4));
+        CopyRates receiver = rates(4);
+
+        assertThat(runWithCommitsOf(10, receiver)).isBetween(0.95, 1.05);
+        assertThat(runWithCommitsOf(40, receiver)).isBetween(0.12, 0.15);
+        assertThat(runWithCommitsOf(10, receiver)).isBetween(0.9, 1.0);
+    }
+
+    @Test
+    void aCopyKeepsAnEighthOfItsRateWhenBothEndsAreSlow() {
+        copy(1, 2);
+
+        assertThat(runWithCommitsOf(40, rates(1), rates(2))).isBetween(0.12, 0.16);
     }
 
     @Test
