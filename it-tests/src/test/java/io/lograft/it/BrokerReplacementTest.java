@@ -26,8 +26,7 @@ class BrokerReplacementTest {
 
     @Test
     void replicasAndVotesMoveThoughTheCommandAndTheControllerAreInterrupted() throws Exception {
-        // The disk of this machine may be well filled.
-        brokers.startSome(List.of(1, 2, 3), directory, "balance.disk.max.percent=100");
+        brokers.startSome(List.of(1, 2, 3), directory);
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             TestTopic.create(cluster);
             try (RecordLoad load = RecordLoad.start(cluster, TestTopic.NAME, LoadShape.DEFAULT.of(0, 200))) {

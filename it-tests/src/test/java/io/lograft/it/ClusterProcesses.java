@@ -333,15 +333,18 @@ public final class ClusterProcesses implements AfterEachCallback {
         String listeners = schemes.stream()
                 .map(scheme -> scheme + "://" + host(id) + ":" + (grpcPort(id) + schemes.indexOf(scheme)))
                 .collect(Collectors.joining(","));
-        boolean servesSchemas =
-                hasRegistry && classOptions.getOrDefault(id, todaysBroker()).equals(todaysBroker());
+        boolean isTodays = classOptions.getOrDefault(id, todaysBroker()).equals(todaysBroker());
+        boolean servesSchemas = hasRegistry && isTodays;
         Stream<String> own = Stream.of(
                 "broker.id=" + id,
                 "listeners=" + listeners + (servesSchemas ? ",registry://" + registryAddress(id) : ""),
                 "metadata.voters=" + voters,
                 "metadata.dir=" + metadataDirectory(id),
                 "log.dirs=" + logDirectory(id) + (hasSpareDirectory ? "," + spareDirectory(directory, id) : ""));
-        Stream.concat(Stream.concat(own, settings.stream()), ownSettings.getOrDefault(id, List.of()).stream())
+        // The disk of this machine may be well filled, and replicas must still move.
+        Stream<String> anyDisk = isTodays ? Stream.of("balance.disk.max.percent=100") : Stream.empty();
+        Stream.of(own, anyDisk, settings.stream(), ownSettings.getOrDefault(id, List.of()).stream())
+                .flatMap(part -> part)
                 .forEach(setting -> arguments.addAll(List.of("--set", setting)));
         return arguments;
     }

@@ -8,6 +8,7 @@ import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.cli.planning.CommandPlans;
 import io.lograft.client.Admin;
+import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.Operations;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -104,7 +106,9 @@ public final class RebalanceCommand extends ReassignVerb {
                         .filter(broker -> !part.replicas().contains(broker))
                         .map(broker -> part.load()))
                 .reduce(Operations.Load.NONE, Operations.Load::plus);
-        long copyRate = asksController ? admin.balance().status().copyBytesPerSecond() : COPY_BYTES_PER_SECOND;
+        Optional<BalanceDescription> status =
+                asksController ? Optional.of(admin.balance().status()) : Optional.empty();
+        long copyRate = status.map(BalanceDescription::copyBytesPerSecond).orElse(COPY_BYTES_PER_SECOND);
         // A replica that gets less than clients write never catches up.
         long limit = asked > 0 ? asked : copyRate + Math.round(copied.producedBytesRate());
 
@@ -126,7 +130,11 @@ public final class RebalanceCommand extends ReassignVerb {
                                             + (isDryRun ? "; nothing was changed" : ""));
                 }));
 
-        if (!isDryRun && !targets.isEmpty()) {
+        if (targets.isEmpty()) {
+            // Full disks can be the reason that the plan is empty.
+            status.ifPresent(
+                    known -> known.notes().forEach(note -> context.err().println("note: " + note)));
+        } else if (!isDryRun) {
             context.out().flush();
             if (!asksController) {
                 ReassignmentOptions options = ReassignmentOptions.unlimited().withThrottle(limit);

@@ -61,8 +61,6 @@ class HealingTest {
                 directory,
                 "balance.dead.after.ms=5000",
                 "balance.copy.bytes.per.second=" + COPY_RATE,
-                // The disk of this machine may be well filled.
-                "balance.disk.max.percent=100",
                 "offsets.topic.num.partitions=3",
                 "transaction.state.log.num.partitions=3",
                 "share.coordinator.state.topic.num.partitions=3");

@@ -23,7 +23,8 @@ final class NodeCopyRates {
         this.member = member;
         this.metrics = metrics;
         this.settings = settings;
-        this.rates = new CopyRates(member.followers().throttle(), member.leaders().intake());
+        this.rates =
+                new CopyRates(member.followers().throttle(), member.leaders().intake());
     }
 
     /** To be called before the session starts, so that a broker that refills is throttled from its first byte. */

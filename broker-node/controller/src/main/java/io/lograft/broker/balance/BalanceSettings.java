@@ -94,7 +94,17 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
 
     /** Relief ends here, and optional moves fill a disk up to here. The gap keeps a disk from hovering at one limit. */
     double relievedShare() {
-        return (diskPercent - RELIEF_POINTS) / 100.0;
+        return shareBelowFull(RELIEF_POINTS);
+    }
+
+    /** Filling begins only up to here, so that a broker that was just relieved gets nothing back. */
+    double fillableShare() {
+        return shareBelowFull(2 * RELIEF_POINTS);
+    }
+
+    /** No disk is relieved at 100 percent, so no gap is needed below that. */
+    private double shareBelowFull(int points) {
+        return diskPercent == 100 ? 1 : (diskPercent - points) / 100.0;
     }
 
     /** Healing fills a disk up to here, as a missing replica is worse than a well-filled disk. */

@@ -87,6 +87,7 @@ public record BalanceStatus(
                 .filter(partition -> !partition.isMoving() && partition.move().isPresent())
                 .forEach(partition -> moves.putIfAbsent(partition.id(), Move.of(partition, settings, true))));
         List<String> notes = new ArrayList<>(layout.notes());
+        fullDisksNote(layout).ifPresent(notes::add);
         if (layout.situation().image().metadataVersion() < MetadataVersion.STORED_PROCEDURES) {
             notes.add("the cluster can heal once you have run lograft metadata upgrade");
         }
@@ -99,6 +100,21 @@ public record BalanceStatus(
                         .toList(),
                 List.copyOf(moves.values()),
                 layout.holdups());
+    }
+
+    /** Other files count too, so this can happen to a small cluster on a machine that is used for something else. */
+    private static Optional<String> fullDisksNote(Layout layout) {
+        double shareMax = layout.settings().healingShare();
+        List<String> full = layout.takers().stream()
+                .filter(broker -> broker.disks().stream().allMatch(disk -> disk.peakShare(0) > shareMax))
+                .map(broker -> broker.id().toString())
+                .toList();
+        return full.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "no replica moves to " + (full.size() == 1 ? "broker " : "brokers ") + String.join(", ", full)
+                                + ", whose disks are over " + Math.round(100 * shareMax)
+                                + " % full; free some space, or raise balance.disk.max.percent");
     }
 
     /** The moves that are under way. */

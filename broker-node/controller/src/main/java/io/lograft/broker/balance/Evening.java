@@ -14,9 +14,6 @@ final class Evening {
     /** A broker counts as new if it lacks this part of its fair share of replicas. */
     private static final double NEW_FRACTION = 0.5;
 
-    /** Filling begins only with this share of a disk to fill, so that a broker that was just relieved gets nothing back. */
-    private static final double ROOM_MIN = 0.05;
-
     private static final double BEGIN_FRACTION = 0.2;
     private static final double END_FRACTION = 0.1;
 
@@ -73,8 +70,7 @@ final class Evening {
                         .add("broker " + broker.id() + " gets its share from " + MoveHoldup.time(fromMs)
                                 + " on, if it stays up");
             } else if (!layout.filling().contains(broker.id())
-                    && broker.diskFor(0, layout.settings().relievedShare() - ROOM_MIN)
-                            .isEmpty()) {
+                    && broker.diskFor(0, layout.settings().fillableShare()).isEmpty()) {
                 layout.notes()
                         .add("broker " + broker.id()
                                 + " has less than half of its share, but its disks are too full for more");

@@ -29,7 +29,10 @@ public record MoveHoldup(MoveReason need, BrokerId broker, Obstacle obstacle, lo
                 "there is no leader to copy from",
                 "start a broker of the ISR, as lograft partition explain shows"),
         NO_BROKER(true, "no other broker is free to take a replica", "add a broker, or lower the replication factor"),
-        NO_ROOM(true, "no other broker has room on its disks", "add a broker or a disk, or free some space"),
+        NO_ROOM(
+                true,
+                "no other broker has room on its disks",
+                "add a broker or a disk, free some space, or raise balance.disk.max.percent"),
         OPERATORS_MOVE(
                 true, "an operator's move is under way", "let it finish, or run lograft partition reassign cancel");
 

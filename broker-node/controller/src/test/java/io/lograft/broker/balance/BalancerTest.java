@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What the balancer does for each kind of event, in a {@link SimulatedCluster}. */
@@ -188,6 +189,33 @@ final class BalancerTest {
         assertThat(cluster.replicaCount(5)).isBetween(38, 40);
         assertThat(cluster.broker(5).healing()).isEqualTo(HealingState.NONE);
         cluster.assertWhole();
+    }
+
+    @Test
+    void disksThatOtherFilesHaveFilledAreNamedAndGetReplicasOnceTheLimitIsLifted() {
+        SimulatedCluster cluster = new SimulatedCluster("----");
+        cluster.topic(12, 3, GB / 10, 0);
+        cluster.add('-', 1_000 * GB);
+        IntStream.rangeClosed(1, 5).forEach(id -> cluster.disks(id).fillTo(0, 0.97));
+        cluster.retire(1, Optional.empty());
+        cluster.run(HOUR);
+        assertThat(cluster.takeMoves()).isEmpty();
+        assertThat(cluster.status().notes())
+                .contains("no replica moves to brokers 2, 3, 4, 5, whose disks are over 90 % full; free some space, or"
+                        + " raise balance.disk.max.percent");
+        assertThat(cluster.status().holdups().keySet())
+                .singleElement()
+                .matches(holdup -> holdup.isBlocking() && holdup.cure().contains("balance.disk.max.percent"));
+
+        cluster.limitDisksTo(100);
+        cluster.run(2 * HOUR);
+        int newest = cluster.add('-', 1_000 * GB);
+        cluster.disks(newest).fillTo(0, 0.97);
+        cluster.run(HOUR);
+
+        assertThat(cluster.replicaCount(1)).isZero();
+        assertThat(cluster.replicaCount(newest)).isBetween(6, 8);
+        assertThat(cluster.status().notes()).isEmpty();
     }
 
     @Test

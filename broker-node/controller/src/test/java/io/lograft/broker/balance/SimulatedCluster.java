@@ -145,6 +145,10 @@ final class SimulatedCluster {
         settings = settings.withMode(mode);
     }
 
+    void limitDisksTo(int percent) {
+        settings = new BalanceSettings(settings.mode(), settings.deadAfterMs(), percent, COPY_RATE);
+    }
+
     /** Brokers report only this often; 0 for never. */
     void reportEvery(long periodMs) {
         reportPeriodMs = periodMs;
@@ -374,9 +378,10 @@ final class SimulatedCluster {
                         partitions(one -> one.replicas().contains(new ReplicaAssignment(broker, disk))).stream()
                                 .mapToLong(id -> sizes.get(id) - own.bytes(id))
                                 .sum();
+                double usualShareMax = move.reason().isOptional() ? 0.75 : 0.9;
                 assertThat((double) (own.usedBytes(disk) + comingBytes) / own.totalBytes(disk))
                         .as("the disk of broker %s after %s", broker, move)
-                        .isLessThanOrEqualTo(move.reason().isOptional() ? 0.75 : 0.9);
+                        .isLessThanOrEqualTo(settings.diskPercent() == 100 ? 1 : usualShareMax);
             }
         }
     }

@@ -93,7 +93,8 @@ public final class CopyThrottle {
 
     /** One slow disk often delays the commits of both brokers, so their two reductions do not add up. */
     private double slowedRate(Limits limits) {
-        return Math.max(1, receiverRate(limits) * Math.min(slowdown, limits.grant().share()));
+        return Math.max(
+                1, receiverRate(limits) * Math.min(slowdown, limits.grant().share()));
     }
 
     synchronized Reservation reserve(Limits limits, long bytes, long nowMs) {
