@@ -23,6 +23,7 @@
 #   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka and NATS (bench/compare.sh says what can be set)
 #   make bench-kafka      the part of it in which Kafka's own load tools run against both
 #   make bench-keyed      keyed records over 1, 100 and 1,000 partitions, also on a slow disk, beside Kafka (bench/keyed.sh)
+#   make bench-healing    a writer's latency before and while a cluster heals, and how long that takes (bench/healing.sh)
 #   make bench-counts     context switches, system calls and fsyncs for one small batch (bench/counts.sh)
 #   make bench-failover   how long clients cannot write when brokers go (bench/failover.sh says what can be set)
 #   make damage           every bit of every file of a log damaged, and 20,000 places of a larger one
@@ -193,6 +194,10 @@ bench-transactions:
 
 bench-many:
 	bench/many.sh
+
+.PHONY: bench-healing
+bench-healing:
+	bench/healing.sh
 
 bench-failover:
 	bench/failover.sh

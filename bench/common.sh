@@ -26,15 +26,15 @@ kafka_java() {
 json_number() { sed -n "s/.*\"$1\":\([0-9.E]*\).*/\1/p" <<< "$2"; }
 is_free() { ! (exec 3<> "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
 
-# Sets `port` to the first of 30 ports that nothing listens at.
+# Sets `port` to the first of 40 ports that nothing listens at.
 find_ports() {
   local i
   for _ in {1..100}; do
     port=$((20000 + RANDOM % 12000))
-    for i in {0..29}; do is_free $((port + i)) || continue 2; done
+    for i in {0..39}; do is_free $((port + i)) || continue 2; done
     return 0
   done
-  note "error: no 30 free ports in a row"
+  note "error: no 40 free ports in a row"
   return 1
 }
 
@@ -64,15 +64,18 @@ table() {
 
 # start_three DIRECTORY [AT_EXIT]: three new brokers, which are stopped and deleted by stop_three or when the benchmark ends. Sets
 # `brokers_pids` and `three_started_ms`. AT_EXIT is a function that calls stop_three, for a benchmark that has more to clean up.
-start_three() {
+start_three() { start_local "$1" "${2:-stop_three}" --brokers 3; }
+
+# start_local DIRECTORY AT_EXIT OPTION…: the same for up to four brokers, with options of "local start".
+start_local() {
   three=$1
-  at_exit=${2:-stop_three}
+  at_exit=$2
   trap '"$at_exit"' EXIT
   find_ports
   rm -rf "$three"
   # shellcheck disable=SC2034  # for the benchmarks
   three_started_ms=$(now_ms)
-  lograft local start --brokers 3 --dir "$three" --port "$port" >&2
+  lograft local start --dir "$three" --port "$port" "${@:3}" >&2
   brokers_pids=$(cut -d' ' -f1 "$three"/broker-?/process)
 }
 

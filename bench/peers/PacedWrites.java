@@ -4,6 +4,7 @@ import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -45,24 +46,28 @@ record PacedWrites(int warmUpCount, int count, int rate, int size) {
     }
 
     void warmUp(Writer writer, int inFlightMax) throws Exception {
-        write(writer, new long[warmUpCount], inFlightMax);
+        write(writer, new long[warmUpCount], inFlightMax, () -> false);
     }
 
     Outcome measure(Writer writer, int inFlightMax) throws Exception {
+        return measureUntil(() -> false, writer, inFlightMax);
+    }
+
+    /** Ends before the last record if the condition holds. */
+    Outcome measureUntil(BooleanSupplier isOver, Writer writer, int inFlightMax) throws Exception {
         long[] latenciesNs = new long[count];
-        double seconds = write(writer, latenciesNs, inFlightMax) / 1e9;
-        Arrays.sort(latenciesNs);
-        return new Outcome(seconds, latenciesNs);
+        double seconds = write(writer, latenciesNs, inFlightMax, isOver) / 1e9;
+        return new Outcome(seconds, Arrays.stream(latenciesNs).takeWhile(ns -> ns > 0).sorted().toArray());
     }
 
     /** Writes a record for each element of the array. Returns the nanoseconds until the last acknowledgement. */
-    private long write(Writer writer, long[] latenciesNs, int inFlightMax) throws Exception {
+    private long write(Writer writer, long[] latenciesNs, int inFlightMax, BooleanSupplier isOver) throws Exception {
         byte[] value = new byte[size];
         new Random(1).nextBytes(value);
         Semaphore window = new Semaphore(inFlightMax);
         AtomicReference<Throwable> firstFailure = new AtomicReference<>();
         long startNs = System.nanoTime();
-        for (int next = 0; next < latenciesNs.length && firstFailure.get() == null; next++) {
+        for (int next = 0; next < latenciesNs.length && firstFailure.get() == null && !isOver.getAsBoolean(); next++) {
             int number = next;
             long dueNs = rate == 0 ? System.nanoTime() : startNs + number * 1_000_000_000L / rate;
             waitUntil(dueNs);
