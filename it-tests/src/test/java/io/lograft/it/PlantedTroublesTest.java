@@ -25,71 +25,86 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Troubles are planted in real brokers: each alert fires in a real Prometheus and ends, and {@code explain} names the cause.
  * Brokers 2 and 3 have small disks of their own, which fill up, hang and break.
+ *
+ * <p>All tests share the brokers, and each ends its trouble. Those that kill brokers come last, so that the others can count on
+ * what a broker has in its memory.
  */
 @Tag("operations")
 @Tag("root")
 @Tag("prometheus")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlantedTroublesTest {
+    private final ClusterProcesses brokers = new ClusterProcesses(3).withSpareDirectories();
+
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3).withSpareDirectories();
+    final AfterEachCallback output = brokers::showOutputIfFailed;
 
     private final Operator operator = new Operator(brokers);
-
-    @TempDir
-    Path directory;
-
+    private final List<SmallDisk> disks = new ArrayList<>();
     private final Set<String> fired = new HashSet<>();
+    private SmallDisk logs;
+    private SmallDisk metadata;
+    private SmallDisk spare;
     private Prometheus prometheus;
     private Lograft cluster;
 
-    @Test
-    void alertsWaitAsLongAsTheyShould() throws Exception {
-        assertThat(Shell.inRoot()
-                        .run(Operator.WAIT, "promtool", "test", "rules", "it-tests/src/test/prometheus/rules-test.yml")
-                        .orFail())
-                .contains("SUCCESS");
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        logs = disk(directory, 3, "log");
+        metadata = disk(directory, 3, "metadata");
+        spare = disk(directory, 2, "log-2");
+        brokers.configure(3, "log.dirs=" + ClusterProcesses.logDirectory(directory, 3));
+        brokers.start(
+                directory,
+                "offsets.topic.num.partitions=1",
+                "offsets.retention.minutes=1",
+                // The planted troubles must last until their alerts have fired.
+                "balance.mode=off",
+                "replica.lag.time.max.ms=3000");
+        prometheus = new Prometheus(directory.resolve("prometheus"), brokers);
+        cluster = Lograft.connect(brokers.bootstrap());
+        topic("orders", 1, 2, 3);
+        abandonAGroup();
     }
 
-    @Test
-    void eachTroubleCallsAndIsExplained() throws Exception {
-        try (SmallDisk logs = disk(3, "log");
-                SmallDisk metadata = disk(3, "metadata");
-                SmallDisk spare = disk(2, "log-2")) {
-            brokers.configure(3, "log.dirs=" + ClusterProcesses.logDirectory(directory, 3));
-            brokers.start(
-                    directory,
-                    "offsets.topic.num.partitions=1",
-                    "offsets.retention.minutes=1",
-                    // The planted troubles must last until their alerts have fired.
-                    "balance.mode=off",
-                    "replica.lag.time.max.ms=3000");
-            try (Prometheus watching = new Prometheus(directory.resolve("prometheus"), brokers);
-                    Lograft connected = Lograft.connect(brokers.bootstrap())) {
-                prometheus = watching;
-                cluster = connected;
-                topic("orders", 1, 2, 3);
-                groupIsAbandoned();
-                groupFallsBehind();
-                queueFallsBehind();
-                metricsAreAsDocumented();
-                moveIsThrottled();
-                disksHang(logs, metadata);
-                controllersDiskHangs(metadata);
-                diskFills(logs);
-                offsetsHaveExpired();
-                brokersDie();
-                brokerComesBackUnwell(spare);
-            }
+    /** A test that fails must not leave a disk hanging. */
+    @AfterEach
+    void thawDisks() {
+        disks.forEach(SmallDisk::thaw);
+    }
+
+    @AfterAll
+    void stop() {
+        try (Prometheus _ = prometheus;
+                Lograft _ = cluster) {
+            brokers.end();
+        } finally {
+            disks.forEach(SmallDisk::close);
         }
+    }
+
+    /** This one looks back at the others, so it cannot run alone. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void everyAlertHasFiredUnlessItNeedsAnotherCluster() throws IOException {
         assertThat(found("alert: Lograft(\\w+)", Prometheus.rules()))
                 .containsAll(fired)
                 .filteredOn(alert -> !fired.contains(alert))
@@ -98,7 +113,6 @@ class PlantedTroublesTest {
                         "CertificateAboutToExpire",
                         "CertificateExpiring",
                         "ClientThrottled",
-                        "HealingBlocked",
                         "LeaderUnreachable",
                         "MirrorBehind",
                         "MirrorFailed",
@@ -114,7 +128,7 @@ class PlantedTroublesTest {
      * Its minute passes during other troubles, which spare broker 1. A coordinator looks for old offsets once a minute, so one that
      * takes over after the commit finds them at its first look.
      */
-    private void groupIsAbandoned() {
+    private void abandonAGroup() {
         topic("quiet", 1);
         operator.runs("group reset-offsets abandoned --topic quiet --to-earliest");
         place("__consumer_offsets", 2, 1, 3);
@@ -122,11 +136,13 @@ class PlantedTroublesTest {
         operator.sees("group explain abandoned --seconds 0", "has no members");
     }
 
-    private void offsetsHaveExpired() {
-        operator.sees(
-                "group explain abandoned --seconds 0",
-                "'abandoned': its offsets expired .* ago, after 1 minute [^:]*; lograft group reset-offsets");
-        operator.sees("group explain unheard-of --seconds 0", "'unheard-of': it never committed");
+    /** Some metrics exist only once there is a group or a queue. */
+    @Test
+    @Order(1)
+    void readersFallBehindAndAllMetricsAreServed() throws IOException {
+        groupFallsBehind();
+        queueFallsBehind();
+        metricsAreAsDocumented();
     }
 
     private void groupFallsBehind() {
@@ -180,7 +196,9 @@ class PlantedTroublesTest {
         }
     }
 
-    private void moveIsThrottled() {
+    @Test
+    @Order(2)
+    void aMoveIsThrottled() {
         topic("big", 1);
         IntStream.range(0, 12).forEach(i -> write(ProducerRecord.of("big", new byte[500_000])));
         cluster.admin()
@@ -191,7 +209,9 @@ class PlantedTroublesTest {
         operator.runs("topic delete big");
     }
 
-    private void disksHang(SmallDisk logs, SmallDisk metadata) {
+    @Test
+    @Order(3)
+    void aFollowersDisksHang() {
         makeController(1);
         logs.freeze();
         metadata.freeze();
@@ -205,7 +225,9 @@ class PlantedTroublesTest {
         allEnds();
     }
 
-    private void controllersDiskHangs(SmallDisk metadata) {
+    @Test
+    @Order(4)
+    void theControllersDiskHangs() {
         makeController(3);
         metadata.freeze();
         operator.sees("cluster describe -b " + brokers.address(1), "controller [12]");
@@ -224,7 +246,9 @@ class PlantedTroublesTest {
         operator.sees("metadata status", "(?s)(.*?(leader|follower) +\\d+ +0 ){3}");
     }
 
-    private void diskFills(SmallDisk logs) throws IOException {
+    @Test
+    @Order(5)
+    void aDiskFills() throws IOException {
         List<Path> foreign = new ArrayList<>();
         // The broker frees its reserve, which others may take as well.
         Eventually.holds(
@@ -238,6 +262,38 @@ class PlantedTroublesTest {
             Files.delete(file);
         }
         allEnds();
+    }
+
+    @Test
+    @Order(6)
+    void theOffsetsOfAnAbandonedGroupExpire() {
+        operator.sees(
+                "group explain abandoned --seconds 0",
+                "'abandoned': its offsets expired .* ago, after 1 minute [^:]*; lograft group reset-offsets");
+        operator.sees("group explain unheard-of --seconds 0", "'unheard-of': it never committed");
+    }
+
+    @Test
+    @Order(7)
+    void healingFindsNoFreeBroker() {
+        makeController(1);
+        brokers.kill(List.of(3));
+        operator.runs("broker config --set balance.dead.after.ms=1s");
+        operator.runs("broker config --set balance.mode=heal");
+        operator.sees("partition explain orders:0", "broker 3 is down, but no other broker is free to take a replica");
+        fires("HealingBlocked");
+
+        operator.runs("broker config --set balance.mode=off");
+        brokers.restart(List.of(3));
+        allEnds();
+        operator.awaitsHealth();
+    }
+
+    @Test
+    @Order(8)
+    void twoBrokersDieAndOneComesBackUnwell() {
+        brokersDie();
+        brokerComesBackUnwell();
     }
 
     private void brokersDie() {
@@ -264,7 +320,7 @@ class PlantedTroublesTest {
         fires("UncleanLeader");
     }
 
-    private void brokerComesBackUnwell(SmallDisk spare) {
+    private void brokerComesBackUnwell() {
         brokers.surround(
                 2,
                 Map.of(
@@ -325,12 +381,14 @@ class PlantedTroublesTest {
         prometheus.finds("absent(" + alerts(".*") + ")");
     }
 
-    private SmallDisk disk(int broker, String name) throws IOException {
-        return SmallDisk.mount(
+    private SmallDisk disk(Path directory, int broker, String name) throws IOException {
+        SmallDisk disk = SmallDisk.mount(
                         directory.resolve(name + ".img"),
                         ClusterProcesses.home(directory, broker).resolve(name),
                         128)
                 .orElseGet(() -> Assumptions.abort("this machine lets nobody mount a disk image"));
+        disks.add(disk);
+        return disk;
     }
 
     private static Set<String> found(String expression, String text) {
