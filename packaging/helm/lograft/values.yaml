@@ -2,9 +2,10 @@
 
 # The number of brokers. Their ids are the numbers of their pods, from 0.
 brokers: 3
-# How many of them, from broker 0 on, vote in the metadata quorum: 3 or 5.
+# How many of them, from broker 0 on, vote in the metadata quorum: 3 or 5. If you raise it, a job adds the voters.
 voters: 3
-# If true, lowering the number of brokers decommissions those that go, and the upgrade waits for that. Otherwise it is refused.
+# If true, lowering the number of brokers moves the replicas and votes of those that go, and the upgrade waits for that.
+# Otherwise it is refused.
 decommissionOnScaleDown: false
 
 image:

@@ -36,7 +36,7 @@ remote.storage.credentials={{ if .secret }}file:/etc/lograft/remote-storage{{ el
 {{/* Refuses values that the schema cannot judge, or cannot explain. */}}
 {{- define "lograft.checkValues" -}}
 {{- if lt (int .Values.brokers) (int .Values.voters) -}}
-{{- fail (printf "voters=%v needs at least as many brokers, but brokers=%v" .Values.voters .Values.brokers) -}}
+{{- fail (printf "voters=%v needs at least as many brokers, but brokers=%v; lower voters too, or raise brokers" .Values.voters .Values.brokers) -}}
 {{- end -}}
 {{- $owners := dict
   "broker.id" "it is the number of the pod" "node.id" "it is the number of the pod"

@@ -7,7 +7,7 @@
   (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "get")) -}}
 {{- $args := list "kubernetes" "check-upgrade" $name (printf "--brokers=%v" .Values.brokers) -}}
 {{- if .Values.decommissionOnScaleDown -}}
-{{- $args = append $args "--decommission" -}}
+{{- $args = concat $args (list "--decommission" (printf "--voters=%v" .Values.voters)) -}}
 {{- end -}}
 {{ include "lograft.account" (dict "root" . "suffix" "-upgrade-check" "rules" $rules "annotations" $annotations) }}
 ---

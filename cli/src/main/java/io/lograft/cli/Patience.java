@@ -47,7 +47,8 @@ public final class Patience {
         return new Patience(OUTAGE_MAX).retrying(question, Patience::isOutage);
     }
 
-    private static boolean isOutage(LograftException failed) {
+    /** True for a failure that passes once the brokers and a controller can be reached again. */
+    public static boolean isOutage(LograftException failed) {
         return switch (failed.code()) {
             case UNAVAILABLE, REQUEST_TIMED_OUT, BUSY, CONTROLLER_UNAVAILABLE, OUTCOME_UNKNOWN -> true;
             default -> false;

@@ -210,6 +210,11 @@ class EveryCommandTest {
                         "kubernetes check-upgrade shop --brokers 3 --account DIR/keins",
                         "no such file: DIR/keins/namespace",
                         1),
+                new Row(
+                        Cluster.TOPICS,
+                        "kubernetes add-voters shop --voters 5 --account DIR/keins",
+                        "no such file: DIR/keins/namespace",
+                        1),
                 new Row(Cluster.TOPICS, "schema list --help", "Usage: lograft schema list"),
                 new Row(Cluster.TOPICS, "schema describe --help", "Usage: lograft schema describe"),
                 new Row(Cluster.TOPICS, "schema config --help", "Usage: lograft schema config"),

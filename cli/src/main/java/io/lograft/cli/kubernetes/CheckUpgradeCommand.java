@@ -4,6 +4,8 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
 import io.lograft.cli.reassign.Evacuation;
+import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.model.ErrorCode;
 import java.io.IOException;
@@ -35,8 +37,15 @@ final class CheckUpgradeCommand extends KubernetesVerb {
     @Option(
             names = "--decommission",
             description =
-                    "Decommission the brokers that would be removed, unless one of them votes. The cluster forgets them once they are stopped.")
+                    "Decommission the brokers that would be removed, and take their votes. The cluster forgets them once they are stopped.")
     private boolean decommissions;
+
+    @Option(
+            names = "--voters",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "The number of voters that remain, if --decommission removes a voter. Default: 3.")
+    private int voterCount;
 
     @Override
     Result run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
@@ -47,17 +56,9 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         }
         List<String> troubles = new ArrayList<>(UpgradeRules.againstRestarting(name, isReady));
         // Otherwise the brokers are not asked, because the change may be what repairs them.
-        if (wanted < present) {
+        if (wanted < present && troubles.isEmpty()) {
             try (Lograft cluster = context.connect()) {
-                if (decommissions && troubles.isEmpty()) {
-                    Evacuation.beforeRemoval(
-                            context,
-                            cluster.admin(),
-                            UpgradeRules.toDecommission(
-                                    cluster.admin().describeCluster().brokers(), present, wanted));
-                }
-                troubles.addAll(UpgradeRules.againstShrinking(
-                        cluster.admin().describeCluster().brokers(), present, wanted));
+                troubles.addAll(prepareShrinking(context, cluster.admin(), present));
             }
         }
         if (!troubles.isEmpty()) {
@@ -65,5 +66,24 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         }
         record Resizing(int brokersBefore, int brokersAfter) {}
         return Result.of(new Resizing(present, wanted), "the change is safe");
+    }
+
+    /** Returns what still speaks against removing the pods. */
+    private List<String> prepareShrinking(CliContext context, Admin admin, int present) throws InterruptedException {
+        List<ClusterDescription.Broker> brokers = admin.describeCluster().brokers();
+        if (!decommissions) {
+            List<String> troubles = new ArrayList<>(UpgradeRules.againstShrinking(brokers, present, wanted));
+            if (!troubles.isEmpty()) {
+                troubles.add("with decommissionOnScaleDown=true, the chart takes these steps itself");
+            }
+            return troubles;
+        }
+        List<Integer> leaving = UpgradeRules.leaving(brokers, present, wanted).stream()
+                .map(ClusterDescription.Broker::id)
+                .toList();
+        Evacuation.beforeRemoval(context, admin, leaving);
+        VoteTransfer transfer = new VoteTransfer(context, admin);
+        transfer.carryOut(VotePlan.toShrink(transfer.voters(), leaving, voterCount));
+        return List.of();
     }
 }

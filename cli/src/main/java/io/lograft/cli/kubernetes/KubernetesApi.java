@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -70,10 +71,27 @@ final class KubernetesApi implements SecretStore {
 
     /** How many pods a StatefulSet is meant to have; 0 if there is none. */
     int replicas(String statefulSet) throws IOException {
-        return call("GET", "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + statefulSet, Optional.empty())
-                .flatMap(found -> member(found, "spec", "replicas"))
-                .map(JsonElement::getAsInt)
+        return statefulSet(statefulSet)
+                .map(found -> number(found, "spec", "replicas"))
                 .orElse(0);
+    }
+
+    /** True if a StatefulSet has the pods that it is meant to have, and all are up to date and ready. */
+    boolean isRolledOut(String statefulSet) throws IOException {
+        JsonObject found = statefulSet(statefulSet)
+                .orElseThrow(() -> new IOException("Kubernetes has no StatefulSet " + statefulSet));
+        return number(found, "status", "observedGeneration") == number(found, "metadata", "generation")
+                && Stream.of("replicas", "updatedReplicas", "readyReplicas")
+                        .allMatch(count -> number(found, "status", count) == number(found, "spec", "replicas"));
+    }
+
+    private Optional<JsonObject> statefulSet(String name) throws IOException {
+        return call("GET", "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + name, Optional.empty());
+    }
+
+    /** Kubernetes leaves out a count of 0. */
+    private static int number(JsonObject object, String... path) {
+        return member(object, path).map(JsonElement::getAsInt).orElse(0);
     }
 
     /** False also for a pod that is missing, or is being deleted. */

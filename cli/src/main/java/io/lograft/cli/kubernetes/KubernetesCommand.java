@@ -7,5 +7,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "kubernetes",
         description = "Steps that the Helm chart runs in its pods.",
-        subcommands = {IssueSecretsCommand.class, PreparePodCommand.class, CheckUpgradeCommand.class})
+        subcommands = {
+            IssueSecretsCommand.class,
+            PreparePodCommand.class,
+            CheckUpgradeCommand.class,
+            AddVotersCommand.class
+        })
 public final class KubernetesCommand extends NounCommand {}

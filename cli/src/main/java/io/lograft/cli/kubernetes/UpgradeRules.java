@@ -9,13 +9,9 @@ import java.util.List;
 final class UpgradeRules {
     private UpgradeRules() {}
 
-    /** Kubernetes removes the pods with the highest numbers, whatever they hold. */
     static List<String> againstShrinking(List<ClusterDescription.Broker> brokers, int from, int to) {
         List<String> troubles = new ArrayList<>();
-        for (ClusterDescription.Broker broker : brokers) {
-            if (broker.id() < to || broker.id() >= from) {
-                continue;
-            }
+        for (ClusterDescription.Broker broker : leaving(brokers, from, to)) {
             String who = "broker " + broker.id();
             String decommission = " (run \"lograft broker decommission " + broker.id() + "\")";
             if (broker.replicaCount() > 0) {
@@ -30,14 +26,11 @@ final class UpgradeRules {
         return troubles;
     }
 
-    /** The brokers whose pods would be removed. None if one of them votes, as the change is refused then anyway. */
-    static List<Integer> toDecommission(List<ClusterDescription.Broker> brokers, int from, int to) {
-        List<ClusterDescription.Broker> removed = brokers.stream()
+    /** The brokers whose pods would be removed. Kubernetes removes those with the highest numbers, whatever they hold. */
+    static List<ClusterDescription.Broker> leaving(List<ClusterDescription.Broker> brokers, int from, int to) {
+        return brokers.stream()
                 .filter(broker -> broker.id() >= to && broker.id() < from)
                 .toList();
-        return removed.stream().anyMatch(ClusterDescription.Broker::isVoter)
-                ? List.of()
-                : removed.stream().map(ClusterDescription.Broker::id).toList();
     }
 
     /**

@@ -16,17 +16,13 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Clients that write and read until their standard input ends, and then audit every record. They are a process of their
- * own, because a JVM chooses its hosts file when it starts.
- */
+/** Clients that write and read until their standard input ends, and then audit every record. */
 final class ChartLoad implements AutoCloseable {
     private static final String RUNNING = "the load is running";
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
@@ -42,19 +38,7 @@ final class ChartLoad implements AutoCloseable {
 
     /** The arguments are a user's directory, a topic, the address for the SDK, and optionally that for Kafka's clients. */
     static ChartLoad start(Path hosts, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx512m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Djdk.net.hosts.file=" + hosts,
-                "-Dsun.net.inetaddr.ttl=1",
-                "-Dnetworkaddress.cache.ttl=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ChartLoad.class.getName()));
-        command.addAll(List.of(arguments));
+        List<String> command = ServiceNames.javaWith(hosts, ChartLoad.class, arguments);
         Path output = Path.of(hosts + ".out");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

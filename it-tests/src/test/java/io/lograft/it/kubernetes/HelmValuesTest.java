@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +116,14 @@ class HelmValuesTest {
     }
 
     @Test
+    void onlyAnUpgradeToFiveVotersHasAJobThatAddsVoters() throws Exception {
+        assertThat(render("{brokers: 5, voters: 5}", "--is-upgrade").orFail())
+                .contains("- add-voters\n", "- --voters=5\n");
+        assertThat(render("{brokers: 5, voters: 5}").orFail()).doesNotContain("add-voters");
+        assertThat(render("{brokers: 5}", "--is-upgrade").orFail()).doesNotContain("add-voters");
+    }
+
+    @Test
     void settingsKeepTheirDigitsAndBackslashes() throws Exception {
         assertThat(render("""
                 settings:
@@ -203,10 +212,13 @@ class HelmValuesTest {
                 .contains("version: " + version, "appVersion: " + version);
     }
 
-    private Shell.Result render(String values) throws IOException, InterruptedException {
+    private Shell.Result render(String values, String... options) throws IOException, InterruptedException {
         String file =
                 Files.writeString(directory.resolve("values.yaml"), values).toString();
+        Stream<String> command = Stream.of("helm", "template", "shop", CHART.toString(), "-n", "logs", "-f", file);
         return Shell.inRoot()
-                .run(Duration.ofMinutes(1), "helm", "template", "shop", CHART.toString(), "-n", "logs", "-f", file);
+                .run(
+                        Duration.ofMinutes(1),
+                        Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 }

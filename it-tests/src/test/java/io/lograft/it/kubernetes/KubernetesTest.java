@@ -1,105 +1,164 @@
 package io.lograft.it.kubernetes;
 
+import static io.lograft.it.kubernetes.ChartRelease.SERVICE;
+import static io.lograft.it.kubernetes.ChartRelease.host;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Shell;
+import io.lograft.it.Operator;
+import io.lograft.it.security.Kdc;
+import io.lograft.it.security.OneRecordMain;
 import io.lograft.testing.FreePorts;
-import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each test installs a secure cluster with the chart. The logs of a failed run stay in its temporary directory. */
+/**
+ * The chart installs one secure cluster for all tests. Each can run alone. Their order matters only in that the first ones
+ * expect brokers that have never stopped, and the last one uninstalls. The logs of a failed run stay in the temporary directory.
+ */
 @Tag("packaging")
 @Tag("kubernetes")
+@Tag("kerberos")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KubernetesTest {
-    private static final String CHART = "packaging/helm/lograft";
-    private static final String SERVICE = "lograft.logs.svc.cluster.local";
-    private static final String STATEFUL_SET = "/apis/apps/v1/namespaces/logs/statefulsets/lograft";
-
-    private final int grpc = FreePorts.one();
-    private final int kafka = FreePorts.one();
-    private final int externalKafka = FreePorts.one();
+    private static final int GRPC = FreePorts.one();
+    private static final int KAFKA = FreePorts.one();
+    private static final int EXTERNAL_KAFKA = FreePorts.one();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path directory;
+    static Path directory;
 
-    private ControlPlane plane;
-    private StandInKubelet kubelet;
+    private static Kdc kdc;
+    private static ChartRelease release;
+    private static StandInKubelet kubelet;
 
-    @BeforeEach
-    void start() throws Exception {
-        plane = new ControlPlane(Files.createDirectory(directory.resolve("control-plane")));
-        kubelet = new StandInKubelet(plane, Files.createDirectory(directory.resolve("pods")));
-        plane.start();
-        kubelet.start();
-        install();
-    }
-
-    @AfterEach
-    void stop() {
-        kubelet.close();
-        plane.close();
-        kubelet.check();
-    }
-
-    @Test
-    void aBrokerIsAddedAndLeavesOnlyOnceItIsDecommissioned() throws Exception {
-        assertThat(lograft("broker list -o json")).contains("zone-0", "zone-1", "zone-2");
-        assertThat(lograft("security status")).contains("required").doesNotContain("open");
-        assertThat(kubelet.file("lograft-0", "/etc/lograft/secrets/source/client.properties"))
-                .hasContent("security.protocol=SSL");
-
-        grow();
-        shrink();
-        plane.helm("uninstall", "lograft").orFail();
-        assertThat(plane.all("secrets")).extracting(Manifest::name).contains("lograft-ca");
-    }
-
-    private void install() throws Exception {
-        plane.call("POST", ControlPlane.CORE + "/secrets", """
-                {"metadata": {"name": "source"}, "stringData": {"client.properties": "security.protocol=SSL"}}
-                """);
-        Path values = Files.writeString(directory.resolve("values.yaml"), """
-                ports: {grpc: %d, raft: %d, http: %d, kafka: %d, externalKafka: %d, registry: %d}
+    @BeforeAll
+    static void install() throws Exception {
+        kdc = new Kdc(directory);
+        release = new ChartRelease(directory);
+        kubelet = release.kubelet;
+        release.startKubernetes();
+        Path keytab = kdc.keytab(Stream.of(SERVICE, host(0), host(1), host(2))
+                .map(name -> "kafka/" + name)
+                .toArray(String[]::new));
+        release.createSecret("kerberos", "kafka.keytab", Files.readAllBytes(keytab));
+        release.createSecret("source", "client.properties", "security.protocol=SSL".getBytes(UTF_8));
+        release.install("""
+                ports: {grpc: %1$d, kafka: %2$d, externalKafka: %3$d, raft: %4$d, http: %5$d, registry: %6$d}
                 external: {enabled: true, bootstrapHost: lograft.outside.test, brokerHost: "lograft-{id}.outside.test"}
-                extraSecrets: [source]
-                settings: {log.retention.ms: 259200000, offsets.topic.num.partitions: 4}
+                extraSecrets: [kerberos, source]
+                javaOptions: %7$s
+                settings:
+                  log.retention.ms: 259200000
+                  offsets.topic.num.partitions: 4
+                  sasl.plaintext.listeners: %2$d
+                  sasl.kerberos.keytab: /etc/lograft/secrets/kerberos/kafka.keytab
+                  # The disk of this machine may be well filled.
+                  balance.disk.max.percent: 100
                 minReadySeconds: 3
                 """.formatted(
-                        grpc, FreePorts.one(), FreePorts.one(), kafka, externalKafka, FreePorts.one()));
-        plane.helm("install", "lograft", CHART, "--values", values.toString()).orFail();
-        awaitRollout(3);
+                                GRPC,
+                                KAFKA,
+                                EXTERNAL_KAFKA,
+                                FreePorts.one(),
+                                FreePorts.one(),
+                                FreePorts.one(),
+                                kdc.variables().get("JAVA_TOOL_OPTIONS")))
+                .orFail();
+        release.awaitRollout(3);
+    }
+
+    @AfterAll
+    static void stop() {
+        try (Kdc _ = kdc) {
+            if (release != null) {
+                release.close();
+            }
+        }
     }
 
     @Test
+    @Order(1)
+    void theBrokersAreSecureAndHaveTheirZonesAndSecrets() throws Exception {
+        assertThat(release.lograft("broker list -o json")).contains("zone-0", "zone-1", "zone-2");
+        assertThat(release.lograft("security status")).contains("required").doesNotContain("open");
+        assertThat(kubelet.file("lograft-0", "/etc/lograft/secrets/source/client.properties"))
+                .hasContent("security.protocol=SSL");
+    }
+
+    @Test
+    @Order(2)
+    void kafkasClientSignsInWithoutTlsByPasswordAndByTicket() throws Exception {
+        Path password = Files.writeString(directory.resolve("password"), "a secret");
+        release.lograft("security user add alice --password-file " + password);
+        release.lograft("security grant alice write topic:signed");
+        release.lograft("topic create signed --partitions 3");
+
+        writeAs(
+                "SCRAM-SHA-512",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=alice password=\"a secret\";");
+        writeAs("GSSAPI", kdc.jaasEntry("alice"));
+
+        assertThat(release.lograft("consume signed --from-beginning --until-end")
+                        .lines())
+                .containsExactlyInAnyOrder("SCRAM-SHA-512", "GSSAPI");
+    }
+
+    /** Writes the mechanism's name, from inside Kubernetes. */
+    private static void writeAs(String mechanism, String jaasEntry) throws Exception {
+        Path settings = Files.writeString(directory.resolve("client.properties"), """
+                security.protocol=SASL_PLAINTEXT
+                sasl.kerberos.service.name=kafka
+                sasl.mechanism=%s
+                sasl.jaas.config=%s
+                """.formatted(mechanism, jaasEntry));
+        List<String> command = ServiceNames.javaWith(
+                kubelet.names().inside(),
+                OneRecordMain.class,
+                settings.toString(),
+                SERVICE + ":" + KAFKA,
+                "signed",
+                mechanism);
+        kdc.shell().run(Operator.WAIT, command.toArray(String[]::new)).orFail();
+    }
+
+    @Test
+    @Order(3)
     void aRollingRestartUnderLoadFailsNoRequest() throws Exception {
-        String admin = adminFiles().toString();
-        try (ChartLoad inside = ChartLoad.start(kubelet.names().inside(), admin, "inside", SERVICE + ":" + grpc);
+        String admin = release.adminFiles().toString();
+        try (ChartLoad inside = ChartLoad.start(kubelet.names().inside(), admin, "inside", SERVICE + ":" + GRPC);
                 ChartLoad outside = ChartLoad.start(
                         kubelet.names().outside(),
                         admin,
                         "outside",
-                        "lograft.outside.test:" + grpc,
-                        "lograft.outside.test:" + externalKafka)) {
+                        "lograft.outside.test:" + GRPC,
+                        "lograft.outside.test:" + EXTERNAL_KAFKA)) {
             kubelet.await("the clients write", () -> inside.isRunning() && outside.isRunning());
             kubelet.await(
                     "the budget allows an eviction",
-                    () -> tryEviction("lograft-0").statusCode() == 201);
-            upgrade("settings.num\\.partitions=5").orFail();
+                    () -> release.tryEviction("lograft-0").statusCode() == 201);
+            release.upgrade("settings.num\\.partitions=5").orFail();
             kubelet.await(
                     "the budget refuses an eviction while another broker restarts",
-                    () -> tryEviction("lograft-0").body().contains("would violate the pod's disruption budget"));
+                    () -> release.tryEviction("lograft-0")
+                            .body()
+                            .contains("would violate the pod's disruption budget"));
             kubelet.await("the second broker stops", () -> kubelet.stops().size() >= 2);
             kubelet.await("the third broker stops", () -> kubelet.stops().size() >= 3);
-            awaitRollout(3);
+            release.awaitRollout(3);
 
             assertThat(kubelet.stops())
                     .containsExactly(
@@ -111,65 +170,78 @@ class KubernetesTest {
             assertThat(audits).hasSize(3).noneMatch(audit -> audit.startsWith("audited 0 "));
         }
         assertThat(kubelet.log("lograft-0")).contains("num.partitions=5");
-        String topics = "kafka-topics.sh --list --bootstrap-server " + SERVICE + ":" + kafka + " --command-config "
+        String topics = "kafka-topics.sh --list --bootstrap-server " + SERVICE + ":" + KAFKA + " --command-config "
                 + admin + "/client.properties";
         assertThat(kubelet.exec("lograft-0", topics).orFail()).contains("inside", "outside");
     }
 
-    private Path adminFiles() throws IOException, InterruptedException {
-        Path files = Files.createDirectory(directory.resolve("admin"));
-        PodVolumes.unpack(plane.call("GET", ControlPlane.CORE + "/secrets/lograft-user-admin", ""), files);
-        return files;
-    }
+    @Test
+    @Order(4)
+    void scalingUpAndDownMovesReplicasAndVotesWithoutACommand() throws Exception {
+        List<String> values =
+                IntStream.range(0, 800).mapToObj(Integer::toString).toList();
+        String keyed = values.stream().map(value -> value + ":" + value).collect(Collectors.joining("\n"));
+        release.lograft("topic create wide --partitions 8 --replicas 3");
+        kubelet.exec("lograft-0", "lograft produce wide --key-separator :", keyed)
+                .orFail();
 
-    private HttpResponse<String> tryEviction(String pod) throws IOException, InterruptedException {
-        return plane.send("POST", ControlPlane.CORE + "/pods/" + pod + "/eviction?dryRun=All", """
-                {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%s"}}
-                """.formatted(pod));
+        aFourthBrokerGetsItsShare();
+        fiveBrokersVote();
+        twoVotersLeave();
+
+        assertThat(release.lograft("consume wide --from-beginning --until-end").lines())
+                .containsExactlyInAnyOrderElementsOf(values);
     }
 
     /** The same upgrade adds a name to the certificates, which the running brokers must pick up. */
-    private void grow() throws Exception {
+    private static void aFourthBrokerGetsItsShare() throws Exception {
+        List<String> stops = kubelet.stops();
         String newName = "lograft-external.logs.svc.cluster.local";
-        upgrade("brokers=4,security.extraHosts={" + newName + "}").orFail();
-        awaitRollout(4);
-        lograft("topic create wide --partitions 4 --replicas 3");
+        release.upgrade("brokers=4,security.extraHosts={" + newName + "}").orFail();
+        release.awaitRollout(4);
+        assertThat(kubelet.stops()).as("adding a broker restarts no other").isEqualTo(stops);
+        assertThat(release.lograft("broker list --bootstrap " + newName + ":" + GRPC))
+                .contains("lograft-3");
 
-        assertThat(kubelet.stops()).as("adding a broker restarts no other").isEmpty();
-        assertThat(lograft("broker list --bootstrap " + newName + ":" + grpc)).contains("lograft-3");
-    }
-
-    private void shrink() throws Exception {
-        assertThat(upgrade("brokers=3").status()).isNotZero();
-        assertThat(kubelet.log("lograft-upgrade-check")).contains("broker 3 holds", "lograft broker decommission 3");
-        assertThat(plane.call("GET", STATEFUL_SET, "").text("spec.replicas")).isEqualTo("4");
-
-        lograft("broker decommission 3");
-        upgrade("brokers=3").orFail();
-        awaitRollout(3);
+        // This shortens the five minutes before a broker is filled.
+        release.lograft("broker config --set balance.dead.after.ms=3s");
         kubelet.await(
-                "broker 3 is forgotten",
-                () -> kubelet.exec("lograft-0", "lograft broker forget 3").status() == 0);
-        kubelet.await("helm test passes", () -> plane.helm("test", "lograft").status() == 0);
-        assertThat(kubelet.log("lograft-health")).contains("healthy: 3 brokers");
+                "broker 3 has replicas that are in sync",
+                () -> release.lograft("topic describe wide -o json").matches("(?s).*\"isr\":\\[[0-9,]*3.*"));
+        release.lograft("broker config --set balance.dead.after.ms=15m");
     }
 
-    private Shell.Result upgrade(String values) throws IOException, InterruptedException {
-        return plane.helm("upgrade", "lograft", CHART, "--reuse-values", "--timeout=2m", "--set", values);
+    private static void fiveBrokersVote() throws Exception {
+        release.upgrade("brokers=5,voters=5").orFail();
+        release.awaitRollout(5);
+        release.awaitLog("lograft-voters", "2 voters were added");
+        assertThat(release.lograft("cluster describe")).contains("voters 0,1,2,3,4\n");
     }
 
-    private String lograft(String arguments) throws IOException, InterruptedException {
-        return kubelet.exec("lograft-0", "lograft " + arguments).orFail();
+    private static void twoVotersLeave() throws Exception {
+        assertThat(release.upgrade("brokers=3,voters=3").status()).isNotZero();
+        assertThat(kubelet.log("lograft-upgrade-check"))
+                .contains("broker 3 holds", "broker 4 is a voter", "decommissionOnScaleDown=true");
+        assertThat(release.brokerCount()).isEqualTo(5);
+
+        release.lograft("metadata transfer-leader 4");
+        release.upgrade("brokers=3,voters=3,decommissionOnScaleDown=true").orFail();
+        release.awaitRollout(3);
+
+        kubelet.await(
+                "the cluster is healthy, and has forgotten both",
+                () -> release.plane.helm("test", "lograft").status() == 0
+                        && kubelet.log("lograft-health").contains("healthy: 3 brokers"));
+        assertThat(release.lograft("cluster describe"))
+                .contains("voters 0,1,2\n")
+                .doesNotContain("lograft-3", "lograft-4");
     }
 
-    private void awaitRollout(int brokers) {
-        String count = Integer.toString(brokers);
-        kubelet.await(brokers + " brokers are up to date and available", () -> {
-            Manifest set = plane.call("GET", STATEFUL_SET, "");
-            return set.text("status.observedGeneration").equals(set.text("metadata.generation"))
-                    && set.text("status.replicas").equals(count)
-                    && set.text("status.updatedReplicas").equals(count)
-                    && set.text("status.availableReplicas").equals(count);
-        });
+    @Test
+    @Order(5)
+    void anUninstallKeepsTheCa() throws Exception {
+        release.plane.helm("uninstall", "lograft").orFail();
+
+        assertThat(release.plane.all("secrets")).extracting(Manifest::name).contains("lograft-ca");
     }
 }

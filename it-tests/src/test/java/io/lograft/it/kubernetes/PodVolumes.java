@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +60,10 @@ final class PodVolumes {
             List<Manifest> found = named(sources.configMaps(), part.text("configMap.name"));
             for (Manifest map : found) {
                 for (Map.Entry<String, String> file : map.texts("data").entrySet()) {
-                    replace(directory.resolve(file.getKey()), file.getValue());
+                    // Settings name mounted files too.
+                    replace(
+                            directory.resolve(file.getKey()),
+                            file.getValue().replace("=/etc/lograft/", "=" + relocated("/etc/lograft/")));
                 }
             }
             return !found.isEmpty();
@@ -81,16 +85,18 @@ final class PodVolumes {
 
     static void unpack(Manifest secret, Path directory) throws IOException {
         for (Map.Entry<String, String> file : secret.texts("data").entrySet()) {
-            replace(
-                    directory.resolve(file.getKey()),
-                    new String(Base64.getDecoder().decode(file.getValue()), UTF_8));
+            replace(directory.resolve(file.getKey()), Base64.getDecoder().decode(file.getValue()));
         }
     }
 
     /** A reader sees the old text or the new one. */
     static void replace(Path file, String text) throws IOException {
-        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-            Files.move(Files.writeString(file.resolveSibling(".new"), text), file, StandardCopyOption.ATOMIC_MOVE);
+        replace(file, text.getBytes(UTF_8));
+    }
+
+    private static void replace(Path file, byte[] content) throws IOException {
+        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+            Files.move(Files.write(file.resolveSibling(".new"), content), file, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 

@@ -3,6 +3,7 @@ package io.lograft.it.kubernetes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -33,6 +34,24 @@ record ServiceNames(Path inside, Path outside) {
         }
         PodVolumes.replace(inside, inner.toString());
         PodVolumes.replace(outside, outer.toString());
+    }
+
+    /** The command that runs a client with one of the files. It needs a process of its own, as a JVM chooses that file at its start. */
+    static List<String> javaWith(Path hosts, Class<?> main, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx512m",
+                "--enable-native-access=ALL-UNNAMED",
+                "-Djdk.net.hosts.file=" + hosts,
+                "-Dsun.net.inetaddr.ttl=1",
+                "-Dnetworkaddress.cache.ttl=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName()));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     private static boolean isBehind(PodProcess pod, Manifest service) {

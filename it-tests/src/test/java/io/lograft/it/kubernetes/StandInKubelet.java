@@ -131,13 +131,18 @@ final class StandInKubelet implements AutoCloseable {
 
     /** Runs a program of bin/ in a pod. The command line is split at spaces. */
     Shell.Result exec(String pod, String commandLine) throws IOException, InterruptedException {
+        return exec(pod, commandLine, "");
+    }
+
+    /** The same with this standard input. */
+    Shell.Result exec(String pod, String commandLine, String input) throws IOException, InterruptedException {
         Shell shell;
         synchronized (this) {
             shell = newest(pod).shell();
         }
         String[] command = commandLine.split(" ", -1);
         command[0] = Shell.ROOT.resolve("bin").resolve(command[0]).toString();
-        return shell.run(WAIT_MAX, command);
+        return shell.run(input, WAIT_MAX, command);
     }
 
     private PodProcess newest(String prefix) {

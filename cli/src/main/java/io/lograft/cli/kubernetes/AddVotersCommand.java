@@ -1,0 +1,47 @@
+package io.lograft.cli.kubernetes;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.Patience;
+import io.lograft.cli.Result;
+import io.lograft.client.Lograft;
+import io.lograft.model.Amount;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kubernetes add-voters}. */
+@Command(
+        name = "add-voters",
+        description = {
+            "Wait until the StatefulSet is rolled out, and then add voters until the metadata quorum has so many.",
+            "The brokers with the lowest ids get the votes. No vote is taken away."
+        },
+        footer = {"", "Example:", "  lograft kubernetes add-voters shop --voters 5 --account /account"})
+final class AddVotersCommand extends KubernetesVerb {
+    private static final long POLL_MS = 2_000;
+
+    @Parameters(paramLabel = "NAME", description = "The StatefulSet.")
+    private String name;
+
+    @Option(names = "--voters", paramLabel = "N", required = true, description = "The number of voters.")
+    private int wanted;
+
+    @Override
+    Result run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
+        context.err().println("waiting until all pods of " + name + " are up to date and ready");
+        Patience patience = Patience.unlimited();
+        while (!api.isRolledOut(name)) {
+            patience.pause(POLL_MS);
+        }
+        try (Lograft cluster = context.connect()) {
+            VoteTransfer transfer = new VoteTransfer(context, cluster.admin());
+            VotePlan plan = VotePlan.toGrow(transfer.voters(), wanted);
+            transfer.carryOut(plan);
+            record AddedVoters(List<Integer> brokerIds) {}
+            return Result.of(
+                    new AddedVoters(plan.added()), Amount.past(plan.added().size(), "voter") + " added");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.lograft.cli.kubernetes;
+
+import io.lograft.cli.CliContext;
+import io.lograft.cli.Patience;
+import io.lograft.client.Admin;
+import io.lograft.client.LograftException;
+import io.lograft.model.ErrorCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Carries out a {@link VotePlan}, as {@code metadata add-voter} and {@code metadata remove-voter} would. */
+record VoteTransfer(CliContext context, Admin admin) {
+    private static final Duration CHANGE_MAX = Duration.ofMinutes(5);
+
+    List<Integer> voters() throws InterruptedException {
+        return Patience.throughOutage(admin::describeCluster).voters();
+    }
+
+    void carryOut(VotePlan plan) throws InterruptedException {
+        for (int id : plan.added()) {
+            change(id, admin::addVoter, ErrorCode.ALREADY_A_VOTER);
+            context.err().println("broker " + id + " is a voter");
+        }
+        for (int id : plan.removed()) {
+            change(id, admin::removeVoter, ErrorCode.UNKNOWN_VOTER);
+            context.err().println("broker " + id + " is no longer a voter");
+        }
+    }
+
+    /** An attempt whose answer was lost may have made the change, which the refusal {@code madeAlready} tells. */
+    private static void change(int id, BiConsumer<Integer, Duration> call, ErrorCode madeAlready)
+            throws InterruptedException {
+        Patience patience = new Patience(CHANGE_MAX);
+        try {
+            patience.retrying(
+                    () -> {
+                        call.accept(id, patience.left());
+                        return id;
+                    },
+                    refused -> refused.code() == ErrorCode.VOTER_CHANGE_IN_PROGRESS || Patience.isOutage(refused));
+        } catch (LograftException refused) {
+            if (refused.code() != madeAlready) {
+                throw refused;
+            }
+        }
+    }
+}
