@@ -62,15 +62,24 @@ final class ChartRelease implements AutoCloseable {
         return Integer.parseInt(plane.call("GET", STATEFUL_SET, "").text("spec.replicas"));
     }
 
+    /** Pods restart one after the other, so each gets the whole time of waiting. */
     void awaitRollout(int brokers) {
-        String count = Integer.toString(brokers);
-        kubelet.await(brokers + " brokers are up to date and available", () -> {
-            Manifest set = plane.call("GET", STATEFUL_SET, "");
-            return set.text("status.observedGeneration").equals(set.text("metadata.generation"))
-                    && set.text("status.replicas").equals(count)
-                    && set.text("status.updatedReplicas").equals(count)
-                    && set.text("status.availableReplicas").equals(count);
-        });
+        for (int pods = 1; pods <= brokers; pods++) {
+            int least = pods;
+            kubelet.await(least + " pods are up to date", () -> count("updatedReplicas") >= least);
+        }
+        kubelet.await(
+                brokers + " brokers are available",
+                () -> count("replicas") == brokers
+                        && count("updatedReplicas") == brokers
+                        && count("availableReplicas") == brokers);
+    }
+
+    /** A number in the StatefulSet's status; 0 while that status is from before the last change. */
+    private int count(String field) throws IOException, InterruptedException {
+        Manifest set = plane.call("GET", STATEFUL_SET, "");
+        boolean isFresh = set.text("status.observedGeneration").equals(set.text("metadata.generation"));
+        return isFresh && set.has("status." + field) ? Integer.parseInt(set.text("status." + field)) : 0;
     }
 
     /** Waits until a running or ended pod has printed this. */

@@ -42,6 +42,8 @@ final class StandInKubelet implements AutoCloseable {
     }
 
     void start() throws IOException, InterruptedException {
+        // The first call makes the start-up caches. That can take minutes, which must not count as a pod's start.
+        var _ = Shell.asBuilt();
         for (int node = 0; node < NODES; node++) {
             plane.call("POST", "/api/v1/nodes", """
                     {"metadata": {"name": "node-%d", "labels": {"topology.kubernetes.io/zone": "zone-%d"}}}
