@@ -133,6 +133,19 @@ final class HostedReplicasTest {
     }
 
     @Test
+    void aKeptLogWithoutItsTopicIdPreventsTheMarkOfACleanStop() throws IOException {
+        broker.stop();
+        files.delete("orders-0/partition.metadata");
+        broker.start();
+        broker.configure(OLD);
+
+        broker.stop();
+
+        assertThat(files.exists("orders-0/00000000000000000000.log")).isTrue();
+        assertThat(broker.first.isMarkedClean()).isFalse();
+    }
+
+    @Test
     void aDamagedLogThatIsKeptGoesWithItsTopic() throws IOException {
         restartWithACutSegment();
         broker.configure(OLD);

@@ -405,8 +405,8 @@ public final class ReplicaLife {
     /** False where the next start has to check the files in this directory, as they are damaged or not flushed. */
     public boolean allowsCleanStopOf(DirectoryId directory) {
         boolean isUnsound = switch (state) {
-            case HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
-            case IDLE, KEPT_DAMAGED, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING -> false;
+            case KEPT_DAMAGED, HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
+            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING -> false;
         };
         IdleFiles files = idleFiles.get(directory);
         return !isUnsound && (files == null || !files.needRecovery());
