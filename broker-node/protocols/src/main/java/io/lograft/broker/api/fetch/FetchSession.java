@@ -72,7 +72,7 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
     private final FetchBacklog.Share share;
     private final Map<PartitionId, FetchPositionState> positions = new HashMap<>();
 
-    /** The partitions that may have something to send. The others are not looked at until they are woken. */
+    /** The positions that may have something to send. The others are not looked at until they are woken. */
     private final SequencedSet<PartitionId> turns = new LinkedHashSet<>();
 
     /** The memory of the pieces that are not sent yet. gRPC has copied a message by the time it is sent. */
@@ -217,16 +217,20 @@ public final class FetchSession implements StreamObserver<FetchRequest> {
         turns.remove(state.id());
         if (refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE || refused.code() == ErrorCode.UNKNOWN_LEADER_EPOCH) {
             // A new leader does not know yet whether the offset may be read.
-            loop.schedule(JUDGE_AGAIN_MS, () -> {
-                if (positions.remove(state.id(), state)) {
-                    assign(state.request());
-                }
-            });
+            loop.schedule(JUDGE_AGAIN_MS, () -> judgeAgain(state));
         } else {
             positions.remove(state.id());
             tell(state.request(), refused);
         }
         return true;
+    }
+
+    /** A follower admits a position at once, and then no cursor asks for the first look. */
+    private void judgeAgain(FetchPositionState state) {
+        if (state.equals(positions.get(state.id()))) {
+            assign(state.request());
+            wake();
+        }
     }
 
     private void tell(FetchPosition request, FetchVerdict.Refused refused) {
