@@ -2,6 +2,7 @@ package io.lograft.cli.kubernetes;
 
 import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
+import io.lograft.cli.Patience;
 import io.lograft.cli.Result;
 import io.lograft.cli.reassign.Evacuation;
 import io.lograft.client.Admin;
@@ -84,6 +85,8 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         Evacuation.beforeRemoval(context, admin, leaving);
         VoteTransfer transfer = new VoteTransfer(context, admin);
         transfer.carryOut(VotePlan.toShrink(transfer.voters(), leaving, voterCount));
-        return List.of();
+        // Emptying several brokers may take hours, in which the first one can get replicas again.
+        return UpgradeRules.againstLosingReplicas(
+                Patience.throughOutage(admin::describeCluster).brokers(), present, wanted);
     }
 }

@@ -13,17 +13,32 @@ final class UpgradeRules {
         List<String> troubles = new ArrayList<>();
         for (ClusterDescription.Broker broker : leaving(brokers, from, to)) {
             String who = "broker " + broker.id();
-            String decommission = " (run \"lograft broker decommission " + broker.id() + "\")";
             if (broker.replicaCount() > 0) {
-                troubles.add(who + " holds " + Amount.of(broker.replicaCount(), "replica") + decommission);
+                troubles.add(holdsReplicas(broker));
             } else if (!broker.isFenced() && !broker.isDraining()) {
-                troubles.add(who + " may get replicas of new topics at any moment" + decommission);
+                troubles.add(who + " may get replicas of new topics at any moment" + decommission(broker));
             }
             if (broker.isVoter()) {
                 troubles.add(who + " is a voter (run \"lograft metadata remove-voter " + broker.id() + "\")");
             }
         }
         return troubles;
+    }
+
+    /** For brokers that were just emptied. A change of their votes may not be known to the answering broker yet. */
+    static List<String> againstLosingReplicas(List<ClusterDescription.Broker> brokers, int from, int to) {
+        return leaving(brokers, from, to).stream()
+                .filter(broker -> broker.replicaCount() > 0)
+                .map(UpgradeRules::holdsReplicas)
+                .toList();
+    }
+
+    private static String holdsReplicas(ClusterDescription.Broker broker) {
+        return "broker " + broker.id() + " holds " + Amount.of(broker.replicaCount(), "replica") + decommission(broker);
+    }
+
+    private static String decommission(ClusterDescription.Broker broker) {
+        return " (run \"lograft broker decommission " + broker.id() + "\")";
     }
 
     /** The brokers whose pods would be removed. Kubernetes removes those with the highest numbers, whatever they hold. */

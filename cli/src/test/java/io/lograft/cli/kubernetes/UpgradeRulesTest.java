@@ -36,6 +36,14 @@ class UpgradeRulesTest {
     }
 
     @Test
+    void anEmptiedBrokerStaysOnlyIfItHasReplicasAgain() {
+        List<Broker> brokers = List.of(
+                broker(2, Life.LIVE, 9, true), broker(3, Life.LIVE, 1, false), broker(4, Life.DRAINED, 0, true));
+        assertThat(UpgradeRules.againstLosingReplicas(brokers, 5, 3))
+                .containsExactly("broker 3 holds 1 replica (run \"lograft broker decommission 3\")");
+    }
+
+    @Test
     void brokersThatStayOrRunElsewhereDoNotCount() {
         List<Broker> brokers = List.of(broker(2, Life.LIVE, 9, true), broker(100, Life.LIVE, 9, false));
         assertThat(UpgradeRules.againstShrinking(brokers, 4, 3)).isEmpty();
