@@ -1,14 +1,17 @@
 package io.lograft.broker.app;
 
 import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
+import io.lograft.broker.group.CommittedOffset;
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RemainingEnds;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.QueueSettingTable;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,18 +34,19 @@ public record CoordinatedOffsets(
                 .thenCombine(
                         queues.get(),
                         (ofGroups, ofQueues) -> Stream.concat(
-                                        ofGroups.stream().map(CoordinatedOffsets::ofGroups),
+                                        ofGroups.stream().map(this::ofGroups),
                                         ofQueues.stream().map(this::ofQueues))
                                 .toList());
     }
 
-    private static Backups.ShardOffsets ofGroups(Snapshot<GroupStanding> shard) {
+    private Backups.ShardOffsets ofGroups(Snapshot<GroupStanding> shard) {
+        ClusterImage now = image.get();
         List<SavedOffset> offsets = new ArrayList<>();
         Map<String, Set<TopicId>> outputs = new HashMap<>();
         for (GroupStanding group : shard.entries()) {
             group.offsets()
-                    .forEach((partition, committed) -> offsets.add(
-                            new SavedOffset(group.groupId(), partition, committed.offset(), committed.metadata())));
+                    .forEach((partition, committed) -> offsets.add(new SavedOffset(
+                            group.groupId(), partition, offsetOf(partition, committed, now), committed.metadata())));
             if (!group.outputs().isEmpty()) {
                 outputs.put(group.groupId(), group.outputs());
             }
@@ -65,19 +69,21 @@ public record CoordinatedOffsets(
         return new Backups.ShardOffsets(BackupKeys.QUEUES, shard.partition(), shard.leaderEpoch(), offsets, outputs);
     }
 
-    /**
-     * A queue's state is lowered only when the leader of a restored partition has loaded it. Until then it may stand for
-     * records that are given up, and whose offsets new records take.
-     */
+    /** A consumer may commit after a restore what it has read before. Only its epoch shows that, and no backup has it. */
+    private static long offsetOf(PartitionId partition, CommittedOffset committed, ClusterImage now) {
+        return committed.leaderEpoch() < 0
+                ? committed.offset()
+                : Math.min(committed.offset(), keptEnd(partition, committed.leaderEpoch(), now));
+    }
+
+    /** A queue's state is lowered only when the leader of a restored partition has loaded it. */
     private static long offsetOf(QueueStateShard.Start start, ClusterImage now) {
-        TopicId id = start.partition().topic();
-        boolean mayBeCut = now.topic(id)
-                .map(topic -> topic.restoredEpoch() > start.lastEpoch())
-                .orElseGet(() -> now.remote().isRestorable(id));
-        return mayBeCut && start.letterEpoch().isEmpty()
-                ? Math.min(
-                        start.offset(),
-                        now.remote().log(start.partition()).extent().endOfEpoch(start.lastEpoch()))
-                : start.offset();
+        return start.letterEpoch().isPresent()
+                ? start.offset()
+                : Math.min(start.offset(), keptEnd(start.partition(), start.lastEpoch(), now));
+    }
+
+    private static long keptEnd(PartitionId partition, int leaderEpoch, ClusterImage now) {
+        return RemainingEnds.keptIn(now).of(partition, leaderEpoch);
     }
 }

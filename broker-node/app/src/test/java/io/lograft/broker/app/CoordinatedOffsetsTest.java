@@ -5,15 +5,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.coordinator.CoordinatorRuntime.Snapshot;
+import io.lograft.broker.group.CommittedOffset;
+import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.queue.store.QueueStateShard;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.RestoreStep;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A queue has finished 12 records, of which 8 are uploaded. */
+/** A queue or a group has finished 12 records, of which 8 are uploaded. */
 final class CoordinatedOffsetsTest {
     private final TieredBroker broker =
             new TieredBroker("remote.storage.enable=true", "remote.upload.interval.ms=1000");
@@ -33,8 +37,17 @@ final class CoordinatedOffsetsTest {
 
     private long saved(int lastEpoch) {
         var shard = new Snapshot<>(0, 0, List.of(new QueueStateShard.Start("jobs", ORDERS, 12, lastEpoch)));
-        return new CoordinatedOffsets(
-                        () -> completedFuture(List.of()), () -> completedFuture(List.of(shard)), broker::image)
+        return saved(List.of(), List.of(shard));
+    }
+
+    private long savedOfGroup(int lastEpoch) {
+        var offset = new CommittedOffset(12, lastEpoch, "", 0, 0, leaderEpoch());
+        var group = new GroupStanding("billing", 0, Map.of(ORDERS, offset), Set.of());
+        return saved(List.of(new Snapshot<>(0, 0, List.of(group))), List.of());
+    }
+
+    private long saved(List<Snapshot<GroupStanding>> groups, List<Snapshot<QueueStateShard.Start>> queues) {
+        return new CoordinatedOffsets(() -> completedFuture(groups), () -> completedFuture(queues), broker::image)
                 .get()
                 .join()
                 .getFirst()
@@ -62,5 +75,15 @@ final class CoordinatedOffsetsTest {
 
         assertThat(saved(firstEpoch)).isEqualTo(8);
         assertThat(saved(leaderEpoch())).isEqualTo(12);
+    }
+
+    @Test
+    void aCommitThatArrivesAfterARestoreStandsOnlyForTheRecordsOfItsEpoch() {
+        broker.deleteTopic();
+        broker.submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS.topic(), 0)));
+
+        assertThat(savedOfGroup(firstEpoch)).isEqualTo(8);
+        assertThat(savedOfGroup(leaderEpoch())).isEqualTo(12);
+        assertThat(savedOfGroup(-1)).isEqualTo(12);
     }
 }

@@ -113,9 +113,13 @@ final class CommittedOffsets {
         PartitionId partition = record.partition();
         return new Offset(record.groupId(), partition, record.committed().map(was -> {
             OptionalLong restoredEnd = topics.restoredEnd(partition, was.knownEpoch());
-            return restoredEnd.isPresent()
-                    ? was.upTo(restoredEnd.getAsLong(), topics.leaderEpoch(partition))
-                    : was.upTo(topics.restorableEnd(partition).orElse(Long.MAX_VALUE), was.knownEpoch());
+            long end =
+                    restoredEnd.orElseGet(() -> topics.restorableEnd(partition).orElse(Long.MAX_VALUE));
+            if (was.offset() > end && was.leaderEpoch() >= 0) {
+                // A lowered offset loses its epoch, which would have told its consumer of an earlier restore.
+                end = Math.min(end, topics.uploadedEnd(partition, was.leaderEpoch()));
+            }
+            return was.upTo(end, restoredEnd.isPresent() ? topics.leaderEpoch(partition) : was.knownEpoch());
         }));
     }
 }

@@ -52,6 +52,11 @@ public interface TopicCatalog {
         return OptionalLong.empty();
     }
 
+    /** Where the uploaded records up to this leader epoch end. */
+    default long uploadedEnd(PartitionId partition, int leaderEpoch) {
+        return Long.MAX_VALUE;
+    }
+
     /** A topic. */
     record Topic(TopicId id, String name, int partitionCount) {}
 }

@@ -114,6 +114,11 @@ final class ImageCatalog implements TopicCatalog {
     }
 
     @Override
+    public long uploadedEnd(PartitionId partition, int leaderEpoch) {
+        return image.remote().log(partition).extent().endOfEpoch(leaderEpoch);
+    }
+
+    @Override
     public boolean isReadable(String reader, String topic) {
         return reader.isEmpty() || mayRead.test(reader, topic);
     }

@@ -118,10 +118,14 @@ final class RestoredOffsetsTest {
     }
 
     private static GroupRequest.CommitOffsets commit(long offset) {
+        return commit(offset, -1);
+    }
+
+    private static GroupRequest.CommitOffsets commit(long offset, int leaderEpoch) {
         return new GroupRequest.CommitOffsets(
                 "billing",
                 GroupRequest.MemberRef.OUTSIDER,
-                List.of(new GroupRequest.OffsetCommit(FIRST, offset, -1, "")),
+                List.of(new GroupRequest.OffsetCommit(FIRST, offset, leaderEpoch, "")),
                 GroupRequest.CommitRules.ofKafka(0));
     }
 
@@ -223,6 +227,19 @@ final class RestoredOffsetsTest {
         failOver();
 
         assertThat(offset()).isEqualTo(50);
+    }
+
+    @Test
+    void aLateCommitFromBeforeARestoreIsLoweredToThatEndByTheNextOne() throws IOException {
+        int epoch = deleteAndRestore();
+        failOver();
+        ask(commit(50, 0));
+        upload(30, new EpochStart(0, 0), new EpochStart(epoch, 20));
+        deleteAndRestore();
+
+        failOver();
+
+        assertThat(offset()).isEqualTo(20);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.lograft.broker.remote.backup;
 
-import io.lograft.broker.remote.format.EpochEnds;
 import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.format.RemainingEnds;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.broker.remote.format.SavedStage.Checkpoint;
@@ -134,7 +134,7 @@ record Checkpoints(ClusterImage image, Map<PartitionId, Long> ends, long wallMs)
 
     /** A restore of the cluster needs the newest that is covered and all later ones. Each deleted output needs its own. */
     private List<Checkpoint> needed(SavedStage stage) {
-        EpochEnds uploaded = EpochEnds.uploadedIn(image);
+        RemainingEnds uploaded = RemainingEnds.uploadedIn(image);
         List<Checkpoint> all = stage.checkpoints();
         int first = stage.newestCovered(this::isUploaded, uploaded)
                 .map(all::lastIndexOf)

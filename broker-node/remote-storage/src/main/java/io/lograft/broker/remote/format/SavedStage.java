@@ -41,19 +41,19 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
                 new Checkpoint(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
 
         /** True if these topics have uploaded all that was written to them for the records below the offsets. */
-        public boolean isCovered(Predicate<TopicId> topics, EpochEnds uploaded) {
+        public boolean isCovered(Predicate<TopicId> topics, RemainingEnds uploaded) {
             return ends.entrySet().stream()
                     .filter(end -> topics.test(end.getKey().topic()))
                     .allMatch(end -> endOf(end.getKey(), uploaded) >= end.getValue());
         }
 
-        private long endOf(PartitionId partition, EpochEnds kept) {
+        private long endOf(PartitionId partition, RemainingEnds kept) {
             return kept.of(partition, leaderEpochs.getOrDefault(partition, Integer.MAX_VALUE));
         }
     }
 
     /** The newest checkpoint for which these topics have uploaded everything. */
-    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, EpochEnds uploaded) {
+    public Optional<Checkpoint> newestCovered(Predicate<TopicId> topics, RemainingEnds uploaded) {
         return checkpoints.reversed().stream()
                 .filter(checkpoint -> checkpoint.isCovered(topics, uploaded))
                 .findFirst();
@@ -66,7 +66,7 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
      *
      * @param inputs no offset passes the records that were written after a restore of its partition
      */
-    public List<SavedOffset> backTo(Checkpoint checkpoint, List<SavedOffset> offsets, EpochEnds inputs) {
+    public List<SavedOffset> backTo(Checkpoint checkpoint, List<SavedOffset> offsets, RemainingEnds inputs) {
         Set<PartitionId> read =
                 checkpoint.offsets.stream().map(SavedOffset::partition).collect(Collectors.toSet());
         Map<PartitionId, SavedOffset> lowest = new LinkedHashMap<>();

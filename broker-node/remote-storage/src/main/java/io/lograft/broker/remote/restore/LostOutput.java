@@ -1,11 +1,10 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.remote.format.EpochEnds;
+import io.lograft.broker.remote.format.RemainingEnds;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
@@ -52,10 +51,10 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName, long wall
             if (!stage.outputs().contains(topic) || (present.isEmpty() && isCurrent)) {
                 continue;
             }
-            Optional<List<SavedOffset>> agreed = stage.newestCovered(topic::equals, EpochEnds.uploadedIn(image))
+            Optional<List<SavedOffset>> agreed = stage.newestCovered(topic::equals, RemainingEnds.uploadedIn(image))
                     // A repeated call sees the uploads and the checkpoints since the restore, which prove nothing.
                     .filter(checkpoint -> image.topic(topic).isEmpty())
-                    .map(checkpoint -> stage.backTo(checkpoint, present, this::keptEnd));
+                    .map(checkpoint -> stage.backTo(checkpoint, present, RemainingEnds.keptIn(image)));
             if (!agreed.equals(Optional.of(present)) || !isCurrent) {
                 GroupAtRisk.Builder group = kind.toBuilder().setName(stage.group());
                 agreed.orElse(List.of())
@@ -69,15 +68,6 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName, long wall
             }
         }
         return atRisk;
-    }
-
-    /** An input still has its records that are not uploaded, unless it was restored since that epoch. */
-    private long keptEnd(PartitionId input, int leaderEpoch) {
-        return image.topic(input.topic())
-                        .filter(restored -> restored.restoredEpoch() > leaderEpoch)
-                        .isPresent()
-                ? EpochEnds.uploadedIn(image).of(input, leaderEpoch)
-                : Long.MAX_VALUE;
     }
 
     private boolean isLongAfterDeletion() {

@@ -1,0 +1,29 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.PartitionId;
+
+/**
+ * Tells how much is left of what a partition had in a leader epoch. A restore uses offsets again, so a saved offset is
+ * compared with this, and never with the partition's end.
+ */
+public interface RemainingEnds {
+    /** Where the records of this leader epoch and the earlier ones end. */
+    long of(PartitionId partition, int leaderEpoch);
+
+    /** Counts only the uploaded records. */
+    static RemainingEnds uploadedIn(ClusterImage image) {
+        return (partition, leaderEpoch) ->
+                image.remote().log(partition).extent().endOfEpoch(leaderEpoch);
+    }
+
+    /** Counts all records, unless the topic is deleted or was restored after that epoch. Then only the uploaded are left. */
+    static RemainingEnds keptIn(ClusterImage image) {
+        return (partition, leaderEpoch) -> {
+            boolean isCut = image.topic(partition.topic())
+                    .map(topic -> topic.restoredEpoch() > leaderEpoch)
+                    .orElseGet(() -> image.remote().isRestorable(partition.topic()));
+            return isCut ? uploadedIn(image).of(partition, leaderEpoch) : Long.MAX_VALUE;
+        };
+    }
+}
