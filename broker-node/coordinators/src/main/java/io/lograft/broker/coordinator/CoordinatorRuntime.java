@@ -103,6 +103,11 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
                 .forEach(hosted -> hosted.loop().execute(() -> hosted.shard().topicsChanged(change)));
     }
 
+    /** See {@link CoordinatorShard#refuseEarlyRequests}. */
+    public void refuseEarlyRequests() {
+        shards.values().forEach(hosted -> hosted.loop().execute(hosted.shard()::refuseEarlyRequests));
+    }
+
     /** True if these records change the topics, their partition counts, their ACLs or the metadata version. */
     public static boolean concernsTopics(ClusterImage before, ClusterImage now, List<MetadataRecord> records) {
         for (MetadataRecord record : records) {

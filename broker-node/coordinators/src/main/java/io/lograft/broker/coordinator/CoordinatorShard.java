@@ -69,6 +69,14 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     /** An action of the core that waits in the same way. Unlike an answer, it is never refused. */
     private record Deferred(long batches, Runnable action) {}
 
+    /** A request that waits until the shard is loaded. */
+    private record EarlyRequest(Runnable work, Runnable refusal) implements Runnable {
+        @Override
+        public void run() {
+            work.run();
+        }
+    }
+
     /** {@code cores} makes an empty core each time the partition is loaded. */
     public CoordinatorShard(
             CoordinatorKind<Q, A> kind, ShardPartition partition, ShardLoop loop, Function<ShardInbox<A>, C> cores) {
@@ -250,13 +258,24 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     }
 
     private void whenLoaded(Runnable work, Consumer<A> reply) {
+        Runnable refusal = () -> reply.accept(kind.refusal(
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                "the " + contents() + " of " + partition.name() + " are being loaded"));
         if (whenLoaded.size() < REQUESTS_MAX) {
-            whenLoaded.add(work);
+            whenLoaded.add(new EarlyRequest(work, refusal));
         } else {
-            reply.accept(kind.refusal(
-                    ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                    "the " + contents() + " of " + partition.name() + " are being loaded"));
+            refusal.run();
         }
+    }
+
+    /** Refuses the requests that wait for the loading, with an error that their clients can retry. */
+    public void refuseEarlyRequests() {
+        List<EarlyRequest> early = whenLoaded.stream()
+                .filter(EarlyRequest.class::isInstance)
+                .map(EarlyRequest.class::cast)
+                .toList();
+        whenLoaded.removeIf(EarlyRequest.class::isInstance);
+        early.forEach(request -> request.refusal().run());
     }
 
     /** Tells the core that topics or partitions came or went. Of the changes during loading it gets the last one. */

@@ -404,6 +404,33 @@ final class CoordinatorShardTest {
     void ofTheTopicsThatChangeWhileItLoadsTheLastCount() throws Exception {
         configure(0, true);
         var shard = shard();
+        CompletableFuture<GroupReply> early = commitWhileLoading(shard);
+        groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(false), turn)));
+        groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(true), turn)));
+        configure(2, 3, true, List.of(new PartitionConfiguration.Member(SELF, 7, true, false, true)));
+        assertThat(early.get(20, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(
+                        GroupReply.Committed.class,
+                        reply -> assertThat(reply.results().getFirst().code()).isEqualTo(ErrorCode.NONE));
+    }
+
+    @Test
+    void aCommitThatWaitsForTheLoadingCanBeRefused() throws Exception {
+        configure(0, true);
+        var shard = shard();
+        CompletableFuture<GroupReply> early = commitWhileLoading(shard);
+
+        groups.execute(shard::refuseEarlyRequests);
+
+        assertThat(early.get(20, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(
+                        GroupReply.Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+    }
+
+    /** The loading ends once the other replica has left the ISR. */
+    private CompletableFuture<GroupReply> commitWhileLoading(
+            CoordinatorShard<GroupCore, GroupRequest, GroupReply> shard) throws Exception {
         untilServed(shard, commit(1));
         PartitionConfiguration.Member self = new PartitionConfiguration.Member(SELF, 7, true, false, true);
         PartitionConfiguration.Member other = new PartitionConfiguration.Member(new BrokerId(2), 3, true, false, true);
@@ -415,14 +442,7 @@ final class CoordinatorShardTest {
         CompletableFuture<GroupReply> waiting = untilTaken(shard, commit(2));
         configure(2, 2, true, List.of(self, other));
         assertThat(waiting.get(20, TimeUnit.SECONDS)).isInstanceOf(GroupReply.Refused.class);
-        CompletableFuture<GroupReply> early = untilKept(shard, commit(3));
-        groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(false), turn)));
-        groups.execute(() -> shard.topicsChanged((core, turn) -> core.topicsChanged(new Topics(true), turn)));
-        configure(2, 3, true, List.of(self));
-        assertThat(early.get(20, TimeUnit.SECONDS))
-                .isInstanceOfSatisfying(
-                        GroupReply.Committed.class,
-                        reply -> assertThat(reply.results().getFirst().code()).isEqualTo(ErrorCode.NONE));
+        return untilKept(shard, commit(3));
     }
 
     /** Asks again until the shard keeps the request, as it does while it loads. */
