@@ -3,7 +3,6 @@ package io.lograft.broker.remote.restore;
 import io.lograft.broker.remote.format.RemainingEnds;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
-import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
@@ -13,15 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the groups and queues that wrote records to a deleted topic which its restore does not bring back. They may be
- * running, so they are only named, with the offsets from which they would write those records again. Pure.
+ * Finds the groups and queues that may have written records to a deleted topic which its restore loses. They may be
+ * running, so they are only named, with the offsets from which they would write those records again. No
+ * writer is left out, because no backup proves that it has the last offsets. Pure.
  *
  * @param image from before the restore
  */
-record LostOutput(ClusterImage image, TopicId topic, String topicName, long wallMs) {
-    /** For so long after a deletion, the backups may lack the last offsets that were committed before it. */
-    private static final long BACKUP_LAG_MS = 60_000;
-
+record LostOutput(ClusterImage image, TopicId topic, String topicName) {
     List<GroupAtRisk> ofGroups(SavedProgress groups) {
         return among(
                 groups,
@@ -44,34 +41,26 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName, long wall
                 .filter(SavedOffset::isStart)
                 .filter(offset -> image.partition(offset.partition()).isPresent())
                 .toList());
-        boolean isCurrent = progress.notes().isEmpty() && isLongAfterDeletion();
         List<GroupAtRisk> atRisk = new ArrayList<>();
         for (SavedStage stage : progress.stages()) {
             List<SavedOffset> present = offsets.getOrDefault(stage.group(), List.of());
-            if (!stage.outputs().contains(topic) || (present.isEmpty() && isCurrent)) {
+            if (!stage.outputs().contains(topic)) {
                 continue;
             }
             Optional<List<SavedOffset>> agreed = stage.newestCovered(topic::equals, RemainingEnds.uploadedIn(image))
                     // A repeated call sees the uploads and the checkpoints since the restore, which prove nothing.
                     .filter(checkpoint -> image.topic(topic).isEmpty())
                     .map(checkpoint -> stage.backTo(checkpoint, present, RemainingEnds.keptIn(image)));
-            if (!agreed.equals(Optional.of(present)) || !isCurrent) {
-                GroupAtRisk.Builder group = kind.toBuilder().setName(stage.group());
-                agreed.orElse(List.of())
-                        .forEach(offset -> group.addRewindToBuilder()
-                                .setTopic(image.topic(offset.partition().topic())
-                                        .orElseThrow()
-                                        .name())
-                                .setPartition(offset.partition().partition())
-                                .setOffset(offset.offset()));
-                atRisk.add(group.build());
-            }
+            GroupAtRisk.Builder group = kind.toBuilder().setName(stage.group());
+            agreed.orElse(List.of())
+                    .forEach(offset -> group.addRewindToBuilder()
+                            .setTopic(image.topic(offset.partition().topic())
+                                    .orElseThrow()
+                                    .name())
+                            .setPartition(offset.partition().partition())
+                            .setOffset(offset.offset()));
+            atRisk.add(group.build());
         }
         return atRisk;
-    }
-
-    private boolean isLongAfterDeletion() {
-        DeletedTopicRecord deleted = image.remote().deletedTopics().get(topic);
-        return deleted != null && deleted.deletedMs() > 0 && wallMs - deleted.deletedMs() >= BACKUP_LAG_MS;
     }
 }

@@ -62,8 +62,7 @@ public record TopicRestore(RestoreContext context) {
                 .setTopic(RestoreReport.ofTopic(
                                 RestoreRules.shapeOf(topic), image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
-        LostOutput lost =
-                new LostOutput(before, id, topic.name(), context.clock().wallMs());
+        LostOutput lost = new LostOutput(before, id, topic.name());
         return SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.GROUPS)
                 .thenCombine(
                         SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.QUEUES),

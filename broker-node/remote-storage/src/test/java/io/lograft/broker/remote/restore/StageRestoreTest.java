@@ -250,13 +250,17 @@ final class StageRestoreTest {
     }
 
     @Test
-    void aRestoreLongAfterTheDeletionLeavesItOutIfItsOutputIsWhole() {
+    void aRestoreLongAfterTheDeletionNamesItThoughItsLastBackupsHaveFailed() {
+        work(2);
+        broker.store.refuses = call -> call.startsWith("put");
         work(2);
         broker.deleteTopic();
         broker.pass(3_000);
-        broker.clockAheadMs = 60_000;
+        broker.clockAheadMs = 600_000;
 
-        assertThat(restoreOutput().getGroupsAtRiskList()).isEmpty();
+        assertThat(restoreOutput().getGroupsAtRisk(0).getRewindToList())
+                .extracting(RewindOffset::getOffset)
+                .containsExactly(2L);
     }
 
     @Test
@@ -322,12 +326,11 @@ final class StageRestoreTest {
     }
 
     @Test
-    void aRestoreSaysSoIfABackupIsDamagedAndDoesNotTrustTheOneBefore() {
+    void aRestoreSaysSoIfABackupIsDamaged() {
         work(2);
         work(2);
         broker.deleteTopic();
         broker.pass(3_000);
-        broker.clockAheadMs = 60_000;
         broker.store.objects.get(groupBackups().getLast())[15]++;
 
         RestoreTopicResponse report = restoreOutput();
