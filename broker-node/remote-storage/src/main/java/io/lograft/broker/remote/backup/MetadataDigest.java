@@ -3,6 +3,7 @@ package io.lograft.broker.remote.backup;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.InternalTopic;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,9 +11,10 @@ import java.util.List;
 final class MetadataDigest {
     private MetadataDigest() {}
 
-    /** Empty for a cluster that has nothing to restore. */
+    /** Empty for a cluster that has nothing to restore. A restore finds the schemas only through the metadata. */
     static List<Object> of(ClusterImage image) {
         boolean isUnused = image.topics().stream().allMatch(TopicImage::internal)
+                && image.topic(InternalTopic.SCHEMAS.topicName()).isEmpty()
                 && image.remote().deletedTopics().isEmpty()
                 && image.access().isEmpty();
         List<Object> digest = new ArrayList<>();

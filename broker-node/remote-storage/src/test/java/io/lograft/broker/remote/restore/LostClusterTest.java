@@ -29,6 +29,8 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
@@ -167,6 +169,35 @@ final class LostClusterTest {
         assertRestored();
         assertThat(second.image().nextProducerId())
                 .isGreaterThan(original.image().nextProducerId());
+    }
+
+    @Test
+    void aClusterThatHasOnlySchemasIsRestored() {
+        TieredBroker registry = RestoreRig.tiered();
+        registry.dropDisk();
+        registry.continueWith(List.of(
+                new MetadataRecord.ClusterRecord("cluster", MetadataVersion.LATEST),
+                registry.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
+        registry.submit(new MetadataCommand.CreateTopic(
+                new TopicId(8, 1),
+                InternalTopic.SCHEMAS.topicName(),
+                1,
+                1,
+                new TreeMap<>(),
+                new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                0,
+                true,
+                false));
+        RestoreRig.backUp(registry, List.of());
+        new SchemaSeries<>(RestoreRig.backupContext(registry), () -> Optional.of(SCHEMAS), state -> state).start();
+        registry.pass(3_000);
+        second.store.objects.clear();
+        second.store.objects.putAll(registry.store.objects);
+
+        run(from(URL));
+
+        assertThat(schemas).containsExactly(SCHEMAS);
+        assertThat(second.image().remote().origin().orElseThrow().isComplete()).isTrue();
     }
 
     @Test
