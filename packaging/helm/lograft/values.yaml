@@ -86,7 +86,7 @@ ports:
   http: 7402
   kafka: 9092
   externalKafka: 9094
-  # The schema registry, for clients inside Kubernetes.
+  # The schema registry.
   registry: 8081
 
 # For clients outside Kubernetes: one service to bootstrap, and one for each broker.
@@ -100,6 +100,8 @@ external:
   brokerHost: ""
   # With NodePort: this port is gRPC, the next one Kafka's bootstrap, and the brokers follow.
   firstNodePort: 31400
+  # With NodePort: the port of the schema registry, such as 31399. Default: it has none.
+  registryNodePort: 0
   # Of all these services, for example to get internal load balancers.
   annotations: {}
   # With LoadBalancer: the networks that may connect. Default: all.

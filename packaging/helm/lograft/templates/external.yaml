@@ -38,6 +38,13 @@ spec:
       {{- if $hasNodePorts }}
       nodePort: {{ add1 $external.firstNodePort }}
       {{- end }}
+    {{- if or (not $hasNodePorts) $external.registryNodePort }}
+    - name: registry
+      port: {{ $ports.registry }}
+      {{- if $hasNodePorts }}
+      nodePort: {{ $external.registryNodePort }}
+      {{- end }}
+    {{- end }}
 {{- range until (int .Values.brokers) }}
 ---
 {{ include "lograft.externalService" (list $ (printf "-external-%d" .) (include "lograft.externalHost" (list $ .))) }}

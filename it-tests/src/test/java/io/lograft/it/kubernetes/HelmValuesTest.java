@@ -173,6 +173,18 @@ class HelmValuesTest {
     }
 
     @Test
+    void theRegistryIsReachedFromOutsideButTakesNoNodePortUnasked() throws Exception {
+        String external = "external: {enabled: true, bootstrapHost: a.test, brokerHost: 'b{id}.test', %s}";
+        String port = "- name: registry\n      port: 8081\n";
+
+        assertThat(render(external.formatted("type: LoadBalancer")).orFail()).containsOnlyOnce(port);
+        assertThat(render(external.formatted("type: NodePort")).orFail()).doesNotContain(port);
+        assertThat(render(external.formatted("type: NodePort, registryNodePort: 31399"))
+                        .orFail())
+                .containsOnlyOnce(port + "      nodePort: 31399\n");
+    }
+
+    @Test
     void anOpenClusterWithoutRacksNeedsNeitherSecretsNorRightsBeyondItsNamespace() throws Exception {
         assertThat(render("{security: {mode: open}, racks: {enabled: false}, monitoring: {serviceMonitor: true}}")
                         .orFail())
