@@ -89,7 +89,8 @@ class DiagnosticsTest {
             whole.putAll(bundle());
             return !whole.containsKey("missing.txt");
         });
-        assertThat(whole.keySet()).contains("cluster-health.txt", "topic-describe.txt");
+        assertThat(whole.keySet())
+                .contains("cluster-health.txt", "topic-describe.txt", "cluster-balance-status.txt", "schema-list.txt");
         for (int id : brokers.ids()) {
             assertThat(whole.get("broker-" + id + "/log.txt"))
                     .contains("starts as broker " + id)

@@ -31,6 +31,7 @@ final class BundleGathering {
             "cluster health",
             "cluster describe",
             "cluster events",
+            "cluster balance status",
             "cluster top --once",
             "metadata status",
             "broker fence-status",
@@ -40,6 +41,7 @@ final class BundleGathering {
             "transaction list",
             "queue list",
             "mirror list",
+            "schema list",
             "storage status --partitions",
             "client list",
             "security status");
