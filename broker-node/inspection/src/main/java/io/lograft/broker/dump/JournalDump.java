@@ -33,9 +33,18 @@ final class JournalDump {
     /**
      * What a journal means for the partitions that rely on it.
      *
-     * @param firstOffsets the offset at which the entries of each mark begin
+     * @param spans the offsets of each mark's entries
      */
-    private record Summary(Map<Long, Long> firstOffsets, Optional<String> damage) {}
+    private record Summary(Map<Long, Span> spans, Optional<String> damage) {}
+
+    /** The offsets that a partition's segments may lack after a power cut, because a journal has them. */
+    record Span(long fromOffset, long nextOffset) {
+        static final Span NONE = new Span(Long.MAX_VALUE, -1);
+
+        Span with(Span other) {
+            return new Span(Math.min(fromOffset, other.fromOffset), Math.max(nextOffset, other.nextOffset));
+        }
+    }
 
     private final DumpOutput out;
     /** By the journal's path. */
@@ -137,17 +146,12 @@ final class JournalDump {
         }
     }
 
-    /**
-     * The offset from which a partition's segments may lack records after a power cut, because a journal has them.
-     * {@code Long.MAX_VALUE} if there is none.
-     */
-    long journaledFrom(String partition) throws IOException {
-        long from = Long.MAX_VALUE;
+    Span spanOf(String partition) throws IOException {
+        Span span = Span.NONE;
         for (JournalMark mark : JournalMark.among(ReadOnlyFiles.list(partition).orElse(List.of()))) {
-            Map<Long, Long> firstOffsets = summaryOf(partition, mark).firstOffsets();
-            from = Math.min(from, firstOffsets.getOrDefault(mark.number(), Long.MAX_VALUE));
+            span = span.with(summaryOf(partition, mark).spans().getOrDefault(mark.number(), Span.NONE));
         }
-        return from;
+        return span;
     }
 
     private Summary summaryOf(String partition, JournalMark mark) throws IOException {
@@ -165,14 +169,17 @@ final class JournalDump {
         }
         try (ReadOnlyFile file = opened.get()) {
             JournalContents contents = settled(id, file);
-            Map<Long, Long> offsets = new HashMap<>();
+            Map<Long, Span> spans = new HashMap<>();
             for (JournalContents.Block block : contents.blocks()) {
                 // The batches of a block that has been overwritten are durable in their segments.
                 contents.entriesOf(block, file::read)
                         .orElse(List.of())
-                        .forEach(stored -> offsets.putIfAbsent(stored.entry().mark(), stored.baseOffset()));
+                        .forEach(stored -> spans.merge(
+                                stored.entry().mark(),
+                                new Span(stored.baseOffset(), stored.entry().nextOffset()),
+                                Span::with));
             }
-            return new Summary(offsets, contents.damage());
+            return new Summary(spans, contents.damage());
         }
     }
 }

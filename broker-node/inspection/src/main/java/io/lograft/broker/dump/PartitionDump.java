@@ -17,13 +17,15 @@ final class PartitionDump {
     private final PartitionContext surroundings;
     private final LogChecks checks;
     private final JournalDump journals;
+    private final JournalDump.Span journaled;
     private final String directory;
 
     PartitionDump(DumpOutput out, JournalDump journals, String directory) throws IOException {
         this.out = out;
         this.options = out.options();
         this.directory = directory;
-        this.surroundings = PartitionContext.of(directory, options.isCompacted(), journals.journaledFrom(directory));
+        this.journaled = journals.spanOf(directory);
+        this.surroundings = PartitionContext.of(directory, options.isCompacted(), journaled.fromOffset());
         this.journals = journals;
         this.checks = new LogChecks(out, surroundings);
     }
@@ -75,6 +77,23 @@ final class PartitionDump {
         if (options.isVerifying() && !bases.isEmpty()) {
             checks.end(!options.hasRange());
             checkEnd();
+        }
+        noteJournal();
+    }
+
+    /** Only a check of all segments knows where they end. Any other dump says that the journal may have more. */
+    private void noteJournal() {
+        boolean isEndKnown = options.isVerifying() && !options.hasRange();
+        long from = isEndKnown ? Math.max(checks.nextOffset(), journaled.fromOffset()) : journaled.fromOffset();
+        if (from < journaled.nextOffset()) {
+            String offsets = "offsets " + from + " to " + (journaled.nextOffset() - 1);
+            out.notice(
+                    directory,
+                    -1,
+                    from,
+                    isEndKnown
+                            ? offsets + " are only in the journal; the broker puts them back when it starts"
+                            : offsets + " are in the journal, and the segments may lack them after a power cut");
         }
     }
 

@@ -28,6 +28,7 @@ final class JournalDumpTest {
     private Path journalFile;
     private Path segment;
     private long forcedBytes;
+    private String journaled;
 
     @BeforeEach
     void crashWithBatchesInTheJournal() throws IOException {
@@ -48,6 +49,8 @@ final class JournalDumpTest {
             journal.write(List.of(round.journalWrite().orElseThrow()));
             assertThat(sample.orders.completeFlush(round)).isTrue();
         }
+        journaled = active.nextOffset() + " to "
+                + (sample.orders.segments().getLast().nextOffset() - 1);
         sample.checkpoint();
         sample.abandon();
         journalFile = root.listFiles((parent, name) -> name.endsWith(".journal"))[0].toPath();
@@ -80,6 +83,19 @@ final class JournalDumpTest {
 
         cutSegment(forcedBytes - 1);
         assertThat(Dumps.verify(root).kind("problem")).isNotEmpty();
+    }
+
+    @Test
+    void namesTheOffsetsThatOnlyTheJournalHas() throws IOException {
+        assertThat(Dumps.verify(root).kind("notice")).noneMatch(line -> line.contains("in the journal"));
+
+        cutSegment(forcedBytes);
+
+        assertThat(Dumps.verify(root).kind("notice"))
+                .anyMatch(line -> line.contains("offsets " + journaled + " are only in the journal"));
+        assertThat(Dumps.run(segment.getParent().toFile(), DumpOptions::withRecords)
+                        .kind("notice"))
+                .anyMatch(line -> line.contains("offsets " + journaled + " are in the journal"));
     }
 
     private void cutSegment(long sizeBytes) throws IOException {
