@@ -86,6 +86,7 @@ final class BackupCommands {
                 long metadataIndex,
                 Instant timeMs,
                 int topicCount,
+                boolean hasSchemaRegistry,
                 int brokerId,
                 Optional<QuorumFounder.RestoredAccess> access,
                 Optional<Uploads> remoteStorage) {}
@@ -108,6 +109,7 @@ final class BackupCommands {
                             founded.index(),
                             founded.time(),
                             founded.topicCount(),
+                            founded.hasRegistry(),
                             founded.brokerId(),
                             founded.access(),
                             founded.uploads().map(uploads -> new Uploads(uploads.partitionCount(), uploads.notes()))),
@@ -122,6 +124,7 @@ final class BackupCommands {
                             uploads.notes().forEach(note -> out.println("note: " + note));
                         });
                         founded.access().ifPresent(access -> warning(access).forEach(out::println));
+                        registryWarning(founded).ifPresent(out::println);
                         if (isMeant) {
                             nextSteps(founded).forEach(out::println);
                         } else {
@@ -143,6 +146,14 @@ final class BackupCommands {
                 "  ACLs: " + access.aclCount());
     }
 
+    static Optional<String> registryWarning(QuorumFounder.Founded founded) {
+        return founded.hasRegistry()
+                ? Optional.empty()
+                : Optional.of(
+                        "warning: these metadata have no schema registry. If schemas were registered since, their ids"
+                                + " are given again until you import them from the files that the brokers keep");
+    }
+
     private static String names(List<String> users) {
         return users.isEmpty() ? "none" : String.join(", ", users);
     }
@@ -158,6 +169,9 @@ final class BackupCommands {
         }
         steps.add("lograft metadata resume");
         steps.add("lograft metadata add-voter ID, for two others");
+        // Also with a registry in the metadata, because its replicas may have moved since.
+        steps.add("before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
+                + " --from-logs LOG_DIR/unclaimed/N");
         List<String> lines = new ArrayList<>(List.of("broker " + founded.brokerId() + " is the only voter now. Next:"));
         for (int at = 0; at < steps.size(); at++) {
             lines.add("  " + (at + 1) + ". " + steps.get(at));

@@ -30,12 +30,22 @@ class BackupCommandsTest {
     void aRestoreNamesItsUsersAndHasAccessRepairedBeforeTheResume() {
         QuorumFounder.RestoredAccess access = new QuorumFounder.RestoredAccess(List.of("alice", "bob"), List.of(), 3);
         QuorumFounder.Founded founded = new QuorumFounder.Founded(
-                "id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, 2, Optional.of(access), Optional.empty());
+                "id", 7, Instant.parse("2026-01-02T03:04:05Z"), 1, true, 2, Optional.of(access), Optional.empty());
 
         assertThat(String.join("\n", BackupCommands.warning(access)))
                 .contains("get it back", "alice, bob", "blocked users: none", "ACLs: 3");
         assertThat(String.join("\n", BackupCommands.nextSteps(founded)))
                 .containsSubsequence(
                         "3. repeat", "2026-01-02T03:04:05Z", "access_changed", "4. lograft metadata resume");
+    }
+
+    @Test
+    void aRestoreFromBeforeTheFirstSchemaSaysHowToGetTheSchemasBack() {
+        QuorumFounder.Founded founded =
+                new QuorumFounder.Founded("id", 7, Instant.EPOCH, 1, false, 2, Optional.empty(), Optional.empty());
+
+        assertThat(BackupCommands.registryWarning(founded).orElseThrow()).contains("their ids are given again");
+        assertThat(BackupCommands.nextSteps(founded).getLast())
+                .contains("before you start producers", "lograft schema import --from-logs");
     }
 }

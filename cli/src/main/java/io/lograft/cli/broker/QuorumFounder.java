@@ -21,11 +21,13 @@ import io.lograft.cli.local.ReadyProbe;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.QuorumRestore;
 import io.lograft.model.AddressText;
 import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -70,6 +72,7 @@ public final class QuorumFounder {
             long index,
             Instant time,
             int topicCount,
+            boolean hasRegistry,
             int brokerId,
             Optional<RestoredAccess> access,
             Optional<LaterUploads> uploads) {}
@@ -108,6 +111,9 @@ public final class QuorumFounder {
                 image.index(),
                 Instant.ofEpochMilli(source.timeMs()),
                 image.topicCount(),
+                image.topic(InternalTopic.SCHEMAS.topicName())
+                        .filter(TopicImage::internal)
+                        .isPresent(),
                 config.brokerId().value(),
                 accessIn(image.access().values(), config.security().mode()),
                 recovery.map(found -> new LaterUploads(found.movedCount(), found.notes())));

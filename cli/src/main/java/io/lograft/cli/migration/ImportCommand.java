@@ -11,6 +11,7 @@ import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicListing;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,6 +49,9 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  lograft kafka import /var/lib/kafka"})
 final class ImportCommand implements Callable<Integer> {
     private static final int THREADS = 4;
+
+    /** A cluster refuses to create this topic for a user, so it is imported only if {@code --topic} names it. */
+    private static final String SCHEMAS = InternalTopic.SCHEMAS.topicName();
     /** The metadata version from which every broker takes batches of other logs. */
     private static final int VERSION_MIN = 2;
 
@@ -82,7 +86,7 @@ final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--incomplete",
             description =
-                    "Import the rest if files are damaged or missing, or transactions are open. Default: report them, and import nothing.")
+                    "Import the rest if files are damaged or missing, transactions are open, or a journal may have more. Default: report them, and import nothing.")
     private boolean isIncomplete;
 
     @Option(
@@ -176,6 +180,11 @@ final class ImportCommand implements Callable<Integer> {
         excluded.stream()
                 .filter(name -> !source.topics().containsKey(name))
                 .forEach(name -> report.note("--exclude " + name + " names no topic in these directories"));
+        if (source.topics().containsKey(SCHEMAS) && !isChosen(SCHEMAS)) {
+            report.note(
+                    SCHEMAS + " is not imported. If it is the schema registry of a Lograft, run: lograft schema import"
+                            + " --from-logs DIR");
+        }
         topics.forEach(topic -> topic.notes().forEach(report::note));
         if (!source.hasSettings()) {
             report.note("the settings of the topics are in none of the directories (a Kafka with ZooKeeper keeps them"
@@ -209,7 +218,7 @@ final class ImportCommand implements Callable<Integer> {
     }
 
     private boolean isChosen(String topic) {
-        return (only.isEmpty() || only.contains(topic)) && !excluded.contains(topic);
+        return (only.isEmpty() ? !topic.equals(SCHEMAS) : only.contains(topic)) && !excluded.contains(topic);
     }
 
     /** Finds out how far all topics are, before anything is written. */

@@ -142,6 +142,10 @@ final class KafkaSource implements AutoCloseable {
                 PartitionSource source = PartitionSource.of(live, committing);
                 partitions.put(partition.getKey(), source);
                 inspect(source);
+                // Each copy counts, because one that seems to be behind may be the longest with its journal.
+                live.stream()
+                        .filter(LogCopy::reliesOnJournal)
+                        .forEach(copy -> gaps.add(new Gap(name, copy.journalWarning())));
             }
         }
         if (partitions.isEmpty()) {

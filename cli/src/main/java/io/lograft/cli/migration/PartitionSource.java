@@ -30,11 +30,10 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
         for (LogCopy copy : copies) {
             summaries.add(LogSummary.of(copy, committing));
         }
-        summaries.sort(
-                Comparator.comparingInt((LogSummary summary) -> -summary.copy().lastEpoch())
-                        .thenComparingLong(summary -> -summary.endOffset())
-                        .thenComparing(summary -> summary.damage() != null)
-                        .thenComparingLong(summary -> summary.copy().logStart()));
+        summaries.sort(Comparator.comparingInt((LogSummary summary) -> -summary.lastEpoch())
+                .thenComparingLong(summary -> -summary.endOffset())
+                .thenComparing(summary -> summary.damage() != null)
+                .thenComparingLong(summary -> summary.copy().logStart()));
         return new PartitionSource(
                 summaries.get(0),
                 summaries.stream().skip(1).map(LogSummary::copy).toList());

@@ -38,11 +38,17 @@ final class ImportSchemasCommand extends ClusterVerb {
 
     @Option(
             names = "--from",
-            required = true,
             paramLabel = "URL",
             description =
                     "A registry with Confluent's REST API. Several URLs, with commas between, are tried in order.")
     private String urls;
+
+    @Option(
+            names = "--from-logs",
+            paramLabel = "DIR",
+            description = "Instead of --from: a directory with the folder __schemas-0 of a Lograft, such as unclaimed/N"
+                    + " after a restore of the metadata.")
+    private Path logDirectory;
 
     @Option(
             names = "--from-security",
@@ -64,9 +70,15 @@ final class ImportSchemasCommand extends ClusterVerb {
     private Duration interval = Duration.ofSeconds(5);
 
     @Override
-    protected Result run(CliContext context, Lograft cluster) throws InterruptedException {
-        ForeignRegistry source = new ForeignRegistry(registry());
+    protected Result run(CliContext context, Lograft cluster) throws InterruptedException, IOException {
+        if (logDirectory == null ? urls == null : urls != null || securityDirectory != null || isFollowing) {
+            throw wrongUsage("give --from, or give --from-logs without --from-security and --follow");
+        }
         SchemaAdmin schemas = cluster.admin().schemas();
+        if (logDirectory != null) {
+            return shown(store(RegistryLogFiles.read(logDirectory), schemas));
+        }
+        ForeignRegistry source = new ForeignRegistry(registry());
         try {
             Result first = shown(copy(source, schemas));
             if (!isFollowing) {
@@ -114,8 +126,13 @@ final class ImportSchemasCommand extends ClusterVerb {
 
     private static Imported copy(ForeignRegistry source, SchemaAdmin schemas) throws IOException {
         ForeignRegistry.Reading reading = source.read();
-        SchemaTransfer.Outcome outcome = schemas.importAll(reading.transfer());
+        Imported imported = store(reading, schemas);
         source.stored(reading);
+        return imported;
+    }
+
+    private static Imported store(ForeignRegistry.Reading reading, SchemaAdmin schemas) {
+        SchemaTransfer.Outcome outcome = schemas.importAll(reading.transfer());
         List<SchemaVersion> versions = reading.transfer().versions();
         return new Imported(
                 versions.stream().map(SchemaVersion::subject).distinct().count(),

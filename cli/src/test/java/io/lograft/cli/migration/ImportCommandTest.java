@@ -3,6 +3,8 @@ package io.lograft.cli.migration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.log.journal.JournalId;
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.cli.Main;
 import io.lograft.cli.migration.files.GroupOffsetsLog.Commit;
 import io.lograft.client.Lograft;
@@ -109,6 +111,34 @@ class ImportCommandTest {
         }
         assertThat(groups.committed("billing", second)).isEqualTo(5);
         assertThat(groups.committed("billing", ORDERS)).isNull();
+    }
+
+    @Test
+    void aCopyThatReliesOnAJournalIsRefusedEvenIfAnotherOneIsLonger(@TempDir Path crashed) throws IOException {
+        Path partition = Files.createDirectory(crashed.resolve("orders-0"));
+        Files.write(partition.resolve("00000000000000000000.log"), batch(0, "old-0"));
+        Files.createFile(partition.resolve(new JournalMark(0, new JournalId(7), 1).fileName()));
+
+        assertThat(run(crashed.toString(), "--allow-deletion")).isOne();
+        assertThat(printed)
+                .contains(
+                        partition + " may lack records that only the journal has",
+                        "start and stop once",
+                        "nothing was written");
+
+        assertThat(run(crashed.toString(), "--allow-deletion", "--incomplete")).isOne();
+        assertThat(cluster.records(ORDERS)).hasSize(10);
+    }
+
+    @Test
+    void theRegistrysTopicIsLeftToItsOwnImport() throws IOException {
+        Path partition = Files.createDirectory(kafka.resolve("__schemas-0"));
+        Files.write(partition.resolve("00000000000000000000.log"), batch(0, "a schema"));
+
+        assertThat(run("--allow-deletion")).as(() -> printed).isZero();
+
+        assertThat(printed).containsOnlyOnce("__schemas").contains("lograft schema import --from-logs");
+        assertThat(cluster.records(ORDERS)).hasSize(10);
     }
 
     /** These records reach the log just before the first request of the import. */

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.journal.JournalId;
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.migration.files.DamagedLogException;
 import io.lograft.record.BatchBuilder;
@@ -113,6 +115,19 @@ class KafkaSourceTest {
                     .isInstanceOf(DamagedLogException.class)
                     .hasMessageContaining("orders-0/00000000000000000000.log is damaged at position 101, offset 5");
             assertThat(values(partition, 0, true)).hasSize(5);
+        }
+    }
+
+    /** A Lograft writes an epoch that is in the journal to its file only some seconds later. */
+    @Test
+    void aCopyThatReliesOnAJournalHasTheEpochOfItsBatches() throws IOException {
+        Path shorter = segment("a", "orders-0", 0, batch(0));
+        Files.writeString(shorter.resolveSibling("leader-epoch-checkpoint"), "0\n1\n1 0\n");
+        Path longer = segment("b", "orders-0", 0, batch(0), batch(5));
+        Files.createFile(longer.resolveSibling(new JournalMark(0, new JournalId(7), 1).fileName()));
+
+        try (KafkaSource source = KafkaSource.open(List.of(root.resolve("a"), root.resolve("b")))) {
+            assertThat(partition(source).endOffset()).isEqualTo(10);
         }
     }
 

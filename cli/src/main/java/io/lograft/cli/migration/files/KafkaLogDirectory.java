@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public final class KafkaLogDirectory implements AutoCloseable {
     private static final Pattern PARTITION = Pattern.compile("(?<topic>[a-zA-Z0-9._-]{1,249})-(?<number>\\d{1,9})");
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
+    private static final String JOURNAL_MARK_SUFFIX = ".journaled";
 
     private final Path path;
     private final FileChannel lock;
@@ -109,6 +110,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
     private static LogCopy copy(Path directory, TopicPartition partition, Map<TopicPartition, Long> starts)
             throws IOException {
         List<Path> segments;
+        boolean reliesOnJournal;
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> all = files.sorted().toList();
             for (Path file : all) {
@@ -117,6 +119,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
                             file + " was left by a compaction that did not end; let Kafka start and stop once");
                 }
             }
+            reliesOnJournal = all.stream().anyMatch(file -> file.toString().endsWith(JOURNAL_MARK_SUFFIX));
             segments = all.stream()
                     .filter(file ->
                             SEGMENT.matcher(file.getFileName().toString()).matches())
@@ -129,7 +132,8 @@ public final class KafkaLogDirectory implements AutoCloseable {
                 properties(directory.resolve("partition.metadata")).getProperty("topic_id", ""),
                 segments,
                 starts.getOrDefault(partition, firstOffset),
-                lastEpoch(directory));
+                lastEpoch(directory),
+                reliesOnJournal);
     }
 
     /**

@@ -11,13 +11,19 @@ import java.util.Set;
 /**
  * A summary of a copy, from its batch headers.
  *
+ * @param lastEpoch of the last leader. A copy that relies on a journal may have it only in its batches
  * @param endOffset the next offset that Kafka would have given
  * @param recordCount without those that mean nothing; compressed sets of formats 0 and 1 count as one
  * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at
  *     again
  */
 public record LogSummary(
-        LogCopy copy, long endOffset, long recordCount, TransactionOutcomes transactions, DamagedLogException damage) {
+        LogCopy copy,
+        int lastEpoch,
+        long endOffset,
+        long recordCount,
+        TransactionOutcomes transactions,
+        DamagedLogException damage) {
     private static final int WINDOW_BYTES = 4 << 10;
 
     /**
@@ -38,6 +44,7 @@ public record LogSummary(
         scan.transactions.finish(committing);
         return new LogSummary(
                 copy,
+                copy.reliesOnJournal() ? Math.max(copy.lastEpoch(), scan.lastEpoch) : copy.lastEpoch(),
                 Math.max(scan.endOffset, copy.logStart()),
                 scan.recordCount - scan.transactions.abortedRecordCount(),
                 scan.transactions,
@@ -47,6 +54,7 @@ public record LogSummary(
     private static final class Scan {
         private final TransactionOutcomes transactions = new TransactionOutcomes();
         private final long logStart;
+        private int lastEpoch = -1;
         private long endOffset;
         private long recordCount;
 
@@ -71,6 +79,7 @@ public record LogSummary(
 
         private void take(KafkaSegmentFrames frames) throws IOException {
             BatchHeader header = frames.header();
+            lastEpoch = header.leaderEpoch();
             if (header.isControl()) {
                 if (header.recordCount() > 0) {
                     transactions.ended(header.producerId(), header.baseOffset(), isCommit(frames));

@@ -168,7 +168,7 @@ public final class ForeignRegistry {
     }
 
     /** A consumer may ask for a schema while the import runs, and needs its references then. */
-    private static List<SchemaVersion> referencesFirst(Map<VersionName, SchemaVersion> versions) {
+    static List<SchemaVersion> referencesFirst(Map<VersionName, SchemaVersion> versions) {
         Set<VersionName> ordered = new LinkedHashSet<>();
         Set<VersionName> entered = new HashSet<>();
         Deque<VersionName> open = new ArrayDeque<>(versions.keySet());

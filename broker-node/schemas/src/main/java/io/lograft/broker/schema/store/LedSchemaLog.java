@@ -22,20 +22,15 @@ import io.lograft.proto.v1.ReadSchemaLogResponse;
 import io.lograft.proto.v1.SchemaLogEntry;
 import io.lograft.proto.v1.SchemaLogPlace;
 import io.lograft.proto.v1.SchemaLogServiceGrpc;
-import io.lograft.proto.v1.SchemaLogValue;
 import io.lograft.record.BatchBuilder;
-import io.lograft.record.BatchFault;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.BatchReader;
 import io.lograft.record.Compression;
 import io.lograft.record.RecordBatch;
-import io.lograft.record.RecordCursor;
 import io.lograft.wire.GrpcErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -146,21 +141,9 @@ public final class LedSchemaLog extends SchemaLogServiceGrpc.SchemaLogServiceImp
 
     private static void addEntries(BatchReader batches, ReadSchemaLogResponse.Builder page) throws IOException {
         while (batches.advance()) {
-            RecordCursor records = batches.batch().records();
-            while (records.advance()) {
-                page.addEntriesBuilder()
-                        .setKey(new String(records.record().key(), StandardCharsets.UTF_8))
-                        .setValue(SchemaLogValue.parseFrom(records.record().valueBuffer()));
-            }
-            check(records.fault());
+            page.addAllEntries(RegistryCodec.entriesOf(batches.batch()));
         }
-        check(batches.fault());
-    }
-
-    private static void check(Optional<BatchFault> fault) throws IOException {
-        if (fault.isPresent()) {
-            throw new IOException(fault.get().message());
-        }
+        RegistryCodec.check(batches.fault());
     }
 
     private void append(PartitionRuntime partition, AppendSchemaLogRequest request) {

@@ -12,11 +12,17 @@ import io.lograft.broker.schema.registry.VersionName;
 import io.lograft.proto.v1.SchemaLogEntry;
 import io.lograft.proto.v1.SchemaLogSnapshot;
 import io.lograft.proto.v1.SchemaLogValue;
+import io.lograft.record.BatchFault;
+import io.lograft.record.RecordBatch;
+import io.lograft.record.RecordCursor;
 import io.lograft.wire.WireSchemas;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -101,6 +107,40 @@ public final class RegistryCodec {
     private static RegistryException unknown(SchemaLogEntry entry) {
         return RegistryFault.STORE.because(
                 "the registry has a record with the key '" + entry.getKey() + "', which only a newer Lograft reads");
+    }
+
+    static List<SchemaLogEntry> entriesOf(RecordBatch batch) throws IOException {
+        List<SchemaLogEntry> entries = new ArrayList<>();
+        RecordCursor records = batch.records();
+        while (records.advance()) {
+            if (!records.record().hasKey() || !records.record().hasValue()) {
+                throw new IOException("the record at offset " + records.record().offset() + " lacks a key or a value");
+            }
+            entries.add(SchemaLogEntry.newBuilder()
+                    .setKey(new String(records.record().key(), StandardCharsets.UTF_8))
+                    .setValue(SchemaLogValue.parseFrom(records.record().valueBuffer()))
+                    .build());
+        }
+        check(records.fault());
+        return entries;
+    }
+
+    static void check(Optional<BatchFault> fault) throws IOException {
+        if (fault.isPresent()) {
+            throw new IOException(fault.get().message());
+        }
+    }
+
+    /** The records in a batch of {@code __schemas}. Throws for a batch that no registry has written. */
+    public static List<RegistryRecord> recordsOf(RecordBatch batch) throws IOException {
+        try {
+            return entriesOf(batch).stream().map(RegistryCodec::decode).toList();
+        } catch (IOException | RegistryException | NumberFormatException foreign) {
+            throw new IOException(
+                    "the batch at offset " + batch.baseOffset() + " is not one of a schema registry: "
+                            + foreign.getMessage(),
+                    foreign);
+        }
     }
 
     /** The whole registry, for a backup. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryMerge;
 import io.lograft.broker.schema.rest.RestRig;
 import io.lograft.model.SchemaVersion;
 import io.lograft.record.BatchBuilder;
@@ -137,5 +138,34 @@ class RegistryCopyTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("check its URL")
                 .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void aLogThatNoBrokerServesIsCopiedWithItsIdsButNotItsModes() throws IOException {
+        source.register("z", recordWith("a"));
+        source.register("a-box", "['null','Order']", ",'references':[{'name':'Order','subject':'z','version':1}]");
+        source.register("purged", "'long'");
+        source.ask("DELETE /subjects/purged");
+        source.ask("DELETE /subjects/purged?permanent=true");
+        source.register("gone", "'int'");
+        source.ask("DELETE /subjects/gone");
+        source.ask("PUT /config", "{'compatibility':'FULL'}");
+        source.ask("PUT /mode", "{'mode':'READONLY'}");
+        StoredRegistry stored = new StoredRegistry();
+
+        for (RecordBatch batch : source.log.batches()) {
+            stored.add(batch);
+        }
+        target.store.change(RegistryMerge.of(stored.transfer())::decide);
+
+        assertThat(stored.transfer().versions())
+                .extracting(SchemaVersion::subject)
+                .containsExactly("z", "a-box", "gone");
+        for (String path : List.of("/schemas?deleted=true", "/config")) {
+            assertThat(target.ask("GET " + path)).isEqualTo(source.ask("GET " + path));
+        }
+        assertThat(target.register("new", "'float'").number("id")).isEqualTo(5);
+        assertThatThrownBy(() -> stored.add(batchOf(1).getFirst()))
+                .hasMessageContaining("not one of a schema registry");
     }
 }

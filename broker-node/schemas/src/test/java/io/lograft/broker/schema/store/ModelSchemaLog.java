@@ -6,7 +6,12 @@ import io.lograft.proto.v1.AppendSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogRequest;
 import io.lograft.proto.v1.ReadSchemaLogResponse;
 import io.lograft.proto.v1.SchemaLogEntry;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.RecordBatch;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,6 +39,20 @@ public class ModelSchemaLog implements SchemaLog, Clock {
         entries.tailMap(keptOffset).clear();
         endOffset = keptOffset;
         epoch++;
+    }
+
+    /** Each record in a batch, as the segments have them. */
+    public List<RecordBatch> batches() {
+        return entries.values().stream()
+                .map(entry -> {
+                    BatchBuilder builder = new BatchBuilder(1 << 20);
+                    builder.append(
+                            0,
+                            entry.getKeyBytes().toByteArray(),
+                            entry.getValue().toByteArray());
+                    return RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
+                })
+                .toList();
     }
 
     /** Leaves the newest record of each key. */

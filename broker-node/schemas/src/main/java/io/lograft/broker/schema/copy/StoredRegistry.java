@@ -1,0 +1,40 @@
+package io.lograft.broker.schema.copy;
+
+import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.RegistryRecord;
+import io.lograft.broker.schema.registry.SubjectName;
+import io.lograft.broker.schema.registry.SubjectSettings;
+import io.lograft.broker.schema.registry.VersionName;
+import io.lograft.broker.schema.store.RegistryCodec;
+import io.lograft.model.SchemaTransfer;
+import io.lograft.model.SchemaVersion;
+import io.lograft.record.RecordBatch;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Reads a registry from the batches of a {@code __schemas} that no broker serves any more. For one thread. */
+public final class StoredRegistry {
+    private RegistryImage image = RegistryImage.EMPTY;
+
+    /** Takes the next batch of the log. Throws for one that no registry has written. */
+    public void add(RecordBatch batch) throws IOException {
+        image = image.apply(RegistryCodec.recordsOf(batch));
+    }
+
+    /** What the batches add up to. As in any import, the modes are left out. */
+    public SchemaTransfer transfer() {
+        Map<VersionName, SchemaVersion> versions = new TreeMap<>();
+        image.allVersions().forEach(version -> versions.put(version.name(), image.describe(version)));
+        Map<String, Map<String, String>> configs = new HashMap<>();
+        for (RegistryRecord record : image.toRecords()) {
+            if (record instanceof RegistryRecord.Config(SubjectName owner, Map<String, String> stored)) {
+                Map<String, String> settings = new HashMap<>(stored);
+                settings.remove(SubjectSettings.MODE);
+                configs.put(owner.toString(), settings);
+            }
+        }
+        return new SchemaTransfer(ForeignRegistry.referencesFirst(versions), configs);
+    }
+}

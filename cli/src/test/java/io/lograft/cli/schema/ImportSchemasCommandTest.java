@@ -1,0 +1,101 @@
+package io.lograft.cli.schema;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.cli.Main;
+import io.lograft.client.fake.FakeCluster;
+import io.lograft.model.SchemaDefinition;
+import io.lograft.model.SchemaVersion;
+import io.lograft.proto.v1.ImportSchemasRequest;
+import io.lograft.proto.v1.ImportSchemasResponse;
+import io.lograft.proto.v1.SchemaLogValue;
+import io.lograft.proto.v1.SchemaServiceGrpc;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import io.lograft.record.RecordBatch;
+import io.lograft.wire.WireSchemas;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The registry is imported from the files that a restore of the metadata has left below {@code unclaimed/}. */
+@Timeout(60)
+class ImportSchemasCommandTest {
+    private static final SchemaDefinition SCHEMA = SchemaDefinition.of("AVRO", "\"int\"");
+
+    @TempDir
+    Path unclaimed;
+
+    private final List<SchemaVersion> imported = new CopyOnWriteArrayList<>();
+    private final FakeCluster cluster = new FakeCluster(1, broker -> List.of(new Registry()));
+    private String printed;
+
+    private final class Registry extends SchemaServiceGrpc.SchemaServiceImplBase {
+        @Override
+        public void importSchemas(ImportSchemasRequest request, StreamObserver<ImportSchemasResponse> client) {
+            imported.addAll(WireSchemas.transfer(request).versions());
+            client.onNext(ImportSchemasResponse.getDefaultInstance());
+            client.onCompleted();
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void schemasComeBackWithTheirIds() throws IOException {
+        writeLog("__schemas-0");
+
+        assertThat(run()).as(() -> printed).isZero();
+
+        assertThat(imported).containsExactly(new SchemaVersion("orders-value", 3, 7, "", SCHEMA, false));
+    }
+
+    @Test
+    void aDirectoryWithoutTheRegistryIsRefused() throws IOException {
+        writeLog("orders-0");
+
+        assertThat(run()).isOne();
+
+        assertThat(printed).contains("has no folder __schemas-0");
+    }
+
+    private void writeLog(String partition) throws IOException {
+        SchemaLogValue.Builder schema = SchemaLogValue.newBuilder();
+        schema.getSchemaBuilder().setContent(WireSchemas.message(SCHEMA));
+        SchemaLogValue.Builder version = SchemaLogValue.newBuilder();
+        version.getVersionBuilder().setId(7);
+        BatchBuilder builder = new BatchBuilder(1_000);
+        builder.append(0, "schema . 7 ".getBytes(UTF_8), schema.build().toByteArray());
+        builder.append(
+                0, "version . 3 orders-value".getBytes(UTF_8), version.build().toByteArray());
+        RecordBatch batch = RecordBatch.of(builder.build(BatchOptions.plain(Compression.NONE)));
+        batch.assign(0, 1);
+        byte[] bytes = new byte[batch.sizeBytes()];
+        batch.bytes().get(bytes);
+        Files.write(Files.createDirectory(unclaimed.resolve(partition)).resolve("00000000000000000000.log"), bytes);
+    }
+
+    private int run() {
+        String[] words = {"-b", cluster.bootstrap(), "schema", "import", "--from-logs", unclaimed.toString()};
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(bytes, true, UTF_8);
+        int status = Main.run(words, Map.of(), stream, stream);
+        printed = bytes.toString(UTF_8);
+        return status;
+    }
+}
