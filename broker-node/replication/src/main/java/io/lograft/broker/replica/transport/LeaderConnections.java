@@ -290,7 +290,10 @@ public final class LeaderConnections implements AutoCloseable {
         @Override
         public void onError(Throwable failure) {
             stream.ended();
-            loop.execute(() -> link.closed(stream, String.valueOf(failure.getMessage())));
+            // If this broker fails to handle a message, only the cause says why.
+            Throwable cause = failure.getCause();
+            String reason = failure.getMessage() + (cause == null ? "" : " (" + cause + ")");
+            loop.execute(() -> link.closed(stream, reason));
         }
 
         @Override
