@@ -182,17 +182,31 @@ class PlantedTroublesTest {
         for (int id : brokers.ids()) {
             served.append(Prometheus.get("http://" + brokers.httpAddress(id) + "/metrics?detail=topic"));
         }
-        assertThat(found("(?m)^(lograft_\\w+?)(_total|_count|_sum|_max)?[ {]", served.toString()))
-                .isEqualTo(
-                        found("`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/reference/metrics.md"))));
+        Set<String> documented =
+                found("`(lograft_\\w+)`", Files.readString(Shell.ROOT.resolve("docs/reference/metrics.md")));
+        Set<String> names = found("(?m)^(lograft_\\w+?)(_total|_count|_sum|_max|_bucket)?[ {]", served.toString());
+        assertThat(documented)
+                .containsAll(names)
+                .filteredOn(name -> !names.contains(name))
+                .as("metrics that need a mirror, schema validation or SASL")
+                .containsExactlyInAnyOrder(
+                        "lograft_mirror_failed_partitions",
+                        "lograft_mirror_lag_records",
+                        "lograft_mirror_lag_seconds",
+                        "lograft_sasl_plaintext_connections",
+                        "lograft_schema_invalid_records");
         prometheus.finds("sum(lograft_topic_produced_records_total{topic='orders'}) == 5");
         String dashboard = Files.readString(Shell.ROOT.resolve("config/grafana/dashboards/lograft.json"));
         for (JsonElement panel :
                 JsonParser.parseString(dashboard).getAsJsonObject().getAsJsonArray("panels")) {
             JsonObject target =
                     panel.getAsJsonObject().getAsJsonArray("targets").get(0).getAsJsonObject();
-            prometheus.finds(
-                    target.get("expr").getAsString().replace("$job", "lograft").replace("$__rate_interval", "1m"));
+            // Some panels hide what is zero, such as clients that are not throttled.
+            prometheus.finds(target.get("expr")
+                    .getAsString()
+                    .replace("$job", "lograft")
+                    .replace("$__rate_interval", "1m")
+                    .replace(" > 0", ""));
         }
     }
 

@@ -4,20 +4,23 @@ import io.lograft.broker.report.Json;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A Prometheus that scrapes some brokers every three seconds, with the shipped alerts, which fire at once here. */
+/** A Prometheus that scrapes some brokers every three seconds, with the shipped alerts, which fire at once here and end soon. */
 public final class Prometheus implements AutoCloseable {
     private final String address = "127.0.0.1:" + FreePorts.forBrokers(1);
     private final Process process;
 
     Prometheus(Path directory, ClusterProcesses brokers) throws IOException {
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve("rules.yml"), rules().replaceAll(" +for: .*\n", ""));
+        Files.writeString(
+                directory.resolve("rules.yml"),
+                rules().replaceAll(" +for: .*\n", "").replaceAll("\\[\\d+m]", "[10s]"));
         Files.writeString(directory.resolve("prometheus.yml"), """
                 global: {scrape_interval: 3s, evaluation_interval: 500ms}
                 rule_files: [rules.yml]
@@ -41,9 +44,19 @@ public final class Prometheus implements AutoCloseable {
 
     /** Returns once the expression has a result. */
     void finds(String expression) {
-        String url =
-                "http://" + address + "/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8);
-        Eventually.holds(Operator.WAIT, "Prometheus finds " + expression, () -> get(url).contains("\"value\":"));
+        Eventually.holds(
+                Operator.WAIT,
+                () -> "Prometheus finds " + expression + "; its alerts are " + query("ALERTS"),
+                () -> query(expression).contains("\"value\":"));
+    }
+
+    private String query(String expression) {
+        try {
+            return get("http://" + address + "/api/v1/query?query="
+                    + URLEncoder.encode(expression, StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static String get(String url) throws IOException {
