@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * A summary of a copy, from its batch headers.
  *
- * @param lastEpoch of the last leader. A copy that relies on a journal may have it only in its batches
+ * @param lastEpoch of the last leader. A copy may have it only in its batches, if it lacks its file of epochs or relies on a journal
  * @param endOffset the next offset that Kafka would have given
  * @param recordCount without those that mean nothing; compressed sets of formats 0 and 1 count as one
  * @param damage the first of it, null where the copy is whole as far as headers tell; the next segment was looked at
@@ -44,7 +44,7 @@ public record LogSummary(
         scan.transactions.finish(committing);
         return new LogSummary(
                 copy,
-                copy.reliesOnJournal() ? Math.max(copy.lastEpoch(), scan.lastEpoch) : copy.lastEpoch(),
+                Math.max(copy.lastEpoch(), scan.lastEpoch),
                 Math.max(scan.endOffset, copy.logStart()),
                 scan.recordCount - scan.transactions.abortedRecordCount(),
                 scan.transactions,
