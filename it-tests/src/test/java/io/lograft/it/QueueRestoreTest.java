@@ -51,7 +51,8 @@ class QueueRestoreTest {
                 "remote.storage.url=" + url(),
                 "remote.storage.backup.interval.ms=1000",
                 "offsets.topic.num.partitions=1",
-                "share.coordinator.state.topic.num.partitions=3");
+                // The position of redrives is restored only if it was saved together with the whole queue.
+                "share.coordinator.state.topic.num.partitions=1");
     }
 
     private String url() {
@@ -75,7 +76,7 @@ class QueueRestoreTest {
 
         start(second, "second");
         Operator restored = new Operator(second);
-        restored.runs("cluster restore --execute --from " + url());
+        assertThat(restored.runs("cluster restore --execute --from " + url())).doesNotContain("goes back");
 
         assertThat(restored.runs("consume dlq.mail --until-end").lines()).containsExactly("redriven", "dead");
         assertThat(restored.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");

@@ -17,6 +17,7 @@ import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,12 +58,11 @@ final class OffsetPlan {
         Map<String, SavedStage> groupStages = byName(backup.groups().stages());
         restorable(backup.groups())
                 .forEach((group, offsets) -> groups.put(group, ofGroup(group, offsets, groupStages.get(group))));
-        Map<String, SavedStage> queueStages = byName(backup.queues().stages());
         restorable(backup.queues()).forEach((queue, offsets) -> {
             if (groups.containsKey(queue)) {
                 notes.add("queue " + queue + " is not restored, because a consumer group has its name");
             } else {
-                queues.put(queue, withAllPartitions(queue, ofQueue(queue, offsets, queueStages.get(queue))));
+                queues.put(queue, withAllPartitions(queue, ofQueue(queue, offsets, backup.queues())));
             }
         });
         groups.replaceAll((group, offsets) ->
@@ -108,7 +108,7 @@ final class OffsetPlan {
     /** {@code stage} is null for a group that is not known to have committed in a transaction. */
     private List<SavedOffset> ofGroup(String group, List<SavedOffset> offsets, SavedStage stage) {
         if (stage != null) {
-            return agreed(GroupAtRisk.newBuilder().setName(group), offsets, stage);
+            return agreed(GroupAtRisk.newBuilder().setName(group), Map.of(stage, offsets));
         }
         if (redriveGroups.contains(group)) {
             return offsets;
@@ -126,47 +126,76 @@ final class OffsetPlan {
         return offsets;
     }
 
-    /** {@code stage} is null for a queue without dead letters, and in a backup from before metadata version 6. */
-    private List<SavedOffset> ofQueue(String queue, List<SavedOffset> offsets, SavedStage stage) {
+    /** A queue has no stage if it has no dead letters, and in a backup from before metadata version 6. */
+    private List<SavedOffset> ofQueue(String queue, List<SavedOffset> offsets, SavedProgress progress) {
         GroupAtRisk.Builder who = GroupAtRisk.newBuilder().setName(queue).setIsQueue(true);
         SortedSet<TopicId> letters = new TreeSet<>();
         QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
                 .ofGroup(saved.settings(SettingsOwner.group(queue)))
                 .flatMap(saved::topic)
                 .ifPresent(topic -> letters.add(topic.id()));
-        return stage == null && letters.isEmpty()
-                ? offsets
-                : agreed(who, offsets, stage == null ? new SavedStage(queue, letters, List.of()) : stage);
+        if (letters.isEmpty()
+                && offsets.stream().allMatch(offset -> progress.stageOf(offset).isEmpty())) {
+            return offsets;
+        }
+        SavedStage unknown = new SavedStage(queue, letters, List.of());
+        Map<SavedStage, List<SavedOffset>> shards = offsets.stream()
+                .collect(Collectors.groupingBy(
+                        offset -> progress.stageOf(offset).orElse(unknown), LinkedHashMap::new, Collectors.toList()));
+        List<SavedOffset> agreed = agreed(who, shards);
+        if (shards.size() == 1 || agreed.stream().allMatch(SavedOffset::isStart)) {
+            return agreed;
+        }
+        // The position of redrives may be newer than the records that they have opened in another backup.
+        notes.add("the next redrive of queue " + queue
+                + " begins at its first dead letter, so it may offer records that are finished");
+        return agreed.stream().filter(SavedOffset::isStart).toList();
     }
 
-    private List<SavedOffset> agreed(GroupAtRisk.Builder who, List<SavedOffset> offsets, SavedStage stage) {
-        Optional<Checkpoint> covered = stage.newestCovered(this::isUploaded, this::endOf);
-        List<SavedOffset> agreed = covered.map(checkpoint -> stage.backTo(checkpoint, offsets, this::endOf).stream()
-                        .map(this::fromStart)
-                        .toList())
-                .orElse(offsets);
+    /** {@code shards} has each stage with the offsets that were saved together with it. */
+    private List<SavedOffset> agreed(GroupAtRisk.Builder who, Map<SavedStage, List<SavedOffset>> shards) {
+        List<SavedOffset> offsets = new ArrayList<>();
+        List<SavedOffset> agreed = new ArrayList<>();
+        Set<TopicId> outputs = new HashSet<>();
+        shards.forEach((stage, own) -> {
+            offsets.addAll(own);
+            outputs.addAll(stage.outputs());
+            agreed.addAll(covered(stage)
+                    .map(checkpoint -> stage.backTo(checkpoint, own, this::endOf).stream()
+                            .map(this::fromStart)
+                            .toList())
+                    .orElse(own));
+        });
         long againCount = passedCount(offsets) - passedCount(agreed);
         if (againCount > 0) {
             notes.add((who.getIsQueue() ? "queue " : "group ") + who.getName() + " goes back by "
                     + Amount.of(againCount, "offset") + ", because what it wrote to "
-                    + names(stage.outputs(), id -> true)
+                    + names(outputs, id -> true)
                     + " after that may not be restored; it may write some of that twice");
         }
-        boolean wroteToEmptied = stage.checkpoints().isEmpty()
-                || stage.checkpoints().stream()
-                        .anyMatch(checkpoint -> !checkpoint.isCovered(this::isEmptied, this::endOf));
-        if (wroteToEmptied && stage.outputs().stream().anyMatch(this::isEmptied)) {
+        if (shards.keySet().stream().anyMatch(this::wroteToEmptied)) {
             risk(
                     who,
                     agreed,
-                    "it writes to " + names(stage.outputs(), this::isEmptied) + ", which does not use remote storage");
-        } else if (covered.isEmpty()) {
+                    "it writes to " + names(outputs, this::isEmptied) + ", which does not use remote storage");
+        } else if (shards.keySet().stream().anyMatch(stage -> covered(stage).isEmpty())) {
             risk(
                     who,
                     agreed,
-                    "no saved offset is known to agree with what is restored of " + names(stage.outputs(), id -> true));
+                    "no saved offset is known to agree with what is restored of " + names(outputs, id -> true));
         }
         return agreed;
+    }
+
+    private Optional<Checkpoint> covered(SavedStage stage) {
+        return stage.newestCovered(this::isUploaded, this::endOf);
+    }
+
+    private boolean wroteToEmptied(SavedStage stage) {
+        return stage.outputs().stream().anyMatch(this::isEmptied)
+                && (stage.checkpoints().isEmpty()
+                        || stage.checkpoints().stream()
+                                .anyMatch(checkpoint -> !checkpoint.isCovered(this::isEmptied, this::endOf)));
     }
 
     private boolean isUploaded(TopicId id) {

@@ -5,9 +5,11 @@ import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SavedStage;
+import io.lograft.model.PartitionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -15,6 +17,8 @@ import java.util.stream.Collectors;
 /**
  * The newest backups of the offsets of all groups, or of all queues.
  *
+ * @param stages one for each coordinator's partition. A queue is spread over several of them
+ * @param stagesOfOffsets the stage that was saved together with an offset, by its group and partition
  * @param leaderEpochs of each offset's partition when it was saved, where that is known
  * @param timeMs when the newest was written; 0 if there is none
  * @param notes sentences about backups that could not be read
@@ -22,6 +26,7 @@ import java.util.stream.Collectors;
 record SavedProgress(
         List<SavedOffset> offsets,
         List<SavedStage> stages,
+        Map<Map.Entry<String, PartitionId>, SavedStage> stagesOfOffsets,
         Map<SavedOffset, Integer> leaderEpochs,
         long timeMs,
         List<String> notes) {
@@ -37,6 +42,10 @@ record SavedProgress(
         });
     }
 
+    Optional<SavedStage> stageOf(SavedOffset offset) {
+        return Optional.ofNullable(stagesOfOffsets.get(Map.entry(offset.group(), offset.partition())));
+    }
+
     private static SavedProgress joined(List<NewestBackup<OffsetsBackup>> shards) {
         List<OffsetsBackup> backups =
                 shards.stream().flatMap(shard -> shard.content().stream()).toList();
@@ -45,11 +54,20 @@ record SavedProgress(
                 .filter(offset -> backup.leaderEpochs().containsKey(offset.partition()))
                 .forEach(
                         offset -> leaderEpochs.put(offset, backup.leaderEpochs().get(offset.partition()))));
+        Map<Map.Entry<String, PartitionId>, SavedStage> stagesOfOffsets = new HashMap<>();
+        for (OffsetsBackup backup : backups) {
+            Map<String, List<SavedOffset>> offsets = SavedOffset.byGroup(backup.offsets());
+            for (SavedStage stage : backup.stages().orElse(List.of())) {
+                offsets.getOrDefault(stage.group(), List.of())
+                        .forEach(offset -> stagesOfOffsets.put(Map.entry(stage.group(), offset.partition()), stage));
+            }
+        }
         return new SavedProgress(
                 backups.stream().flatMap(backup -> backup.offsets().stream()).toList(),
                 backups.stream()
                         .flatMap(backup -> backup.stages().orElse(List.of()).stream())
                         .toList(),
+                stagesOfOffsets,
                 leaderEpochs,
                 shards.stream().mapToLong(NewestBackup::timeMs).max().orElse(0),
                 shards.stream().flatMap(shard -> shard.notes().stream()).toList());

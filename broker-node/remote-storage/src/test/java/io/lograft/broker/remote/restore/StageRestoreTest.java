@@ -19,6 +19,7 @@ import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import io.lograft.proto.v1.RestoreTopicResponse;
 import io.lograft.proto.v1.RewindOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,7 @@ final class StageRestoreTest {
 
     private BackupKeys kind = BackupKeys.GROUPS;
     private Set<TopicId> outputs = Set.of(ORDERS.topic());
+    private final List<Backups.ShardOffsets> otherShards = new ArrayList<>();
     private int coordinatorEpoch;
     private long doneCount;
     private long lostCount;
@@ -55,7 +58,8 @@ final class StageRestoreTest {
                                 RestoreRig.bucket(broker).store(),
                                 broker.loop(),
                                 Runnable::run),
-                        () -> CompletableFuture.completedFuture(List.of(shard())),
+                        () -> CompletableFuture.completedFuture(Stream.concat(Stream.of(shard()), otherShards.stream())
+                                .toList()),
                         partitions -> CompletableFuture.completedFuture(
                                 Map.of(ORDERS, doneCount - lostCount, INPUT, 9L, ADDED, 9L)))
                 .start(1_000);
@@ -89,6 +93,7 @@ final class StageRestoreTest {
         RestorePlan topics = new RestorePlan(backup.image(), List.of(), TieredBroker.BEGIN_MS);
         SortedMap<PartitionId, RemoteExtent> extents = topics.extents();
         extents.put(INPUT, input);
+        otherShards.forEach(shard -> extents.put(shard.offsets().getFirst().partition(), input));
         extents.put(ORDERS, output);
         return new OffsetPlan(backup, topics.topics(), extents);
     }
@@ -220,6 +225,23 @@ final class StageRestoreTest {
 
         assertThat(plan(2).queues().get("stage"))
                 .containsExactly(new SavedOffset("stage", INPUT, 2, ""), new SavedOffset("stage", ADDED, 0, ""));
+    }
+
+    @Test
+    void eachPartitionOfAQueueGoesBackByItsOwnBackupAndRedrivesBeginAgain() {
+        kind = BackupKeys.QUEUES;
+        work(2);
+        SavedOffset added = new SavedOffset("stage", ADDED, 1, "");
+        SavedOffset redriven = new SavedOffset("stage", ORDERS, 1, "redriven:0");
+        otherShards.add(new Backups.ShardOffsets(kind, 1, 0, List.of(added), Map.of("stage", outputs)));
+        otherShards.add(new Backups.ShardOffsets(kind, 2, 0, List.of(redriven), Map.of("stage", outputs)));
+        broker.pass(3_000);
+        work(2);
+
+        OffsetPlan plan = plan(2);
+
+        assertThat(plan.queues().get("stage")).containsExactly(new SavedOffset("stage", INPUT, 2, ""), added);
+        assertThat(plan.notes()).anyMatch(note -> note.contains("begins at its first dead letter"));
     }
 
     @Test
