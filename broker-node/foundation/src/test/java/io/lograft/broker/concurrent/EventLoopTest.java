@@ -52,20 +52,7 @@ class EventLoopTest {
     @Test
     void urgentWorkRunsWithinALongBatchAndWithinALongTaskThatChecksIn() {
         AtomicLong nowMs = new AtomicLong();
-        EventLoop loop = EventLoop.withoutThread(
-                "test",
-                new Clock() {
-                    @Override
-                    public long nowMs() {
-                        return nowMs.get();
-                    }
-
-                    @Override
-                    public long wallMs() {
-                        return nowMs.get();
-                    }
-                },
-                () -> {});
+        EventLoop loop = EventLoop.withoutThread("test", new ManualClock(nowMs), () -> {});
         List<Long> ranAtMs = new ArrayList<>();
         loop.whileBusy(500, () -> ranAtMs.add(nowMs.get()));
         loop.runBatch();

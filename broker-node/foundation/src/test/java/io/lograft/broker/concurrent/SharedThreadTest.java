@@ -73,17 +73,7 @@ class SharedThreadTest {
     @Test
     void letsTheNetworkWorkInTheMiddleOfALongBatch() throws Exception {
         AtomicLong nowMs = new AtomicLong();
-        Clock clock = new Clock() {
-            @Override
-            public long nowMs() {
-                return nowMs.get();
-            }
-
-            @Override
-            public long wallMs() {
-                return nowMs.get();
-            }
-        };
+        Clock clock = new ManualClock(nowMs);
         List<String> seen = new ArrayList<>();
         try (SharedThread shared = shared(clock)) {
             Runnable sendBatch = () -> {
