@@ -66,7 +66,9 @@ final class KafkaUsers {
     }
 
     private void addBitnamis(List<List<String>> names, List<List<String>> secrets) {
-        if (Stream.of(names, secrets).anyMatch(lists -> lists.toString().contains("${"))) {
+        if (Stream.concat(names.stream(), secrets.stream())
+                .flatMap(List::stream)
+                .anyMatch(word -> word.contains("${"))) {
             throw new IllegalArgumentException(BITNAMI_USERS + " or " + BITNAMI_PASSWORDS
                     + " has a placeholder like ${NAME}. Write the values themselves");
         }
