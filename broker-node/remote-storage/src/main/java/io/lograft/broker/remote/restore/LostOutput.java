@@ -6,10 +6,13 @@ import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
+import io.lograft.proto.v1.RewindOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Finds the groups and queues that may have written records to a deleted topic which its restore loses. They may be
@@ -41,26 +44,46 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName) {
                 .filter(SavedOffset::isStart)
                 .filter(offset -> image.partition(offset.partition()).isPresent())
                 .toList());
-        List<GroupAtRisk> atRisk = new ArrayList<>();
-        for (SavedStage stage : progress.stages()) {
-            List<SavedOffset> present = offsets.getOrDefault(stage.group(), List.of());
-            if (!stage.outputs().contains(topic)) {
-                continue;
+        return progress.stages().stream()
+                .filter(stage -> stage.outputs().contains(topic))
+                .map(SavedStage::group)
+                .distinct()
+                .map(name -> kind.toBuilder()
+                        .setName(name)
+                        .addAllRewindTo(rewound(offsets.getOrDefault(name, List.of()), progress))
+                        .build())
+                .toList();
+    }
+
+    /** Each offset goes back by the stage that was saved with it. Empty unless that works for all of them. */
+    private List<RewindOffset> rewound(List<SavedOffset> offsets, SavedProgress progress) {
+        Map<Optional<SavedStage>, List<SavedOffset>> shards = offsets.stream()
+                .collect(Collectors.groupingBy(progress::stageOf, LinkedHashMap::new, Collectors.toList()));
+        List<RewindOffset> rewound = new ArrayList<>();
+        for (Map.Entry<Optional<SavedStage>, List<SavedOffset>> shard : shards.entrySet()) {
+            Optional<List<SavedOffset>> agreed = shard.getKey().flatMap(stage -> agreed(stage, shard.getValue()));
+            if (agreed.isEmpty()) {
+                return List.of();
             }
-            Optional<List<SavedOffset>> agreed = stage.newestCovered(topic::equals, RemainingEnds.uploadedIn(image))
-                    // A repeated call sees the uploads and the checkpoints since the restore, which prove nothing.
-                    .filter(checkpoint -> image.topic(topic).isEmpty())
-                    .map(checkpoint -> stage.backTo(checkpoint, present, RemainingEnds.keptIn(image)));
-            GroupAtRisk.Builder group = kind.toBuilder().setName(stage.group());
-            agreed.orElse(List.of())
-                    .forEach(offset -> group.addRewindToBuilder()
-                            .setTopic(image.topic(offset.partition().topic())
-                                    .orElseThrow()
-                                    .name())
-                            .setPartition(offset.partition().partition())
-                            .setOffset(offset.offset()));
-            atRisk.add(group.build());
+            agreed.get().forEach(offset -> rewound.add(toWire(offset)));
         }
-        return atRisk;
+        return rewound;
+    }
+
+    private Optional<List<SavedOffset>> agreed(SavedStage stage, List<SavedOffset> offsets) {
+        // A repeated call sees the uploads and the checkpoints since the restore, which prove nothing.
+        if (image.topic(topic).isPresent() || !stage.outputs().contains(topic)) {
+            return Optional.empty();
+        }
+        return stage.newestCovered(topic::equals, RemainingEnds.uploadedIn(image))
+                .map(checkpoint -> stage.backTo(checkpoint, offsets, RemainingEnds.keptIn(image)));
+    }
+
+    private RewindOffset toWire(SavedOffset offset) {
+        return RewindOffset.newBuilder()
+                .setTopic(image.topic(offset.partition().topic()).orElseThrow().name())
+                .setPartition(offset.partition().partition())
+                .setOffset(offset.offset())
+                .build();
     }
 }

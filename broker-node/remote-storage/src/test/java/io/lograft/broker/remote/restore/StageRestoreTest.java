@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import static io.lograft.broker.remote.TieredBroker.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.TieredBroker;
@@ -258,6 +259,39 @@ final class StageRestoreTest {
         assertThat(report.getGroupsAtRisk(0).getRewindToList())
                 .containsExactly(
                         RewindOffset.newBuilder().setTopic("input").setOffset(2).build());
+    }
+
+    @Test
+    void theRestoreOfItsDeadLettersNamesAQueueOnceWithEachPartitionByItsOwnBackup() {
+        kind = BackupKeys.QUEUES;
+        work(2);
+        addShardWithOtherPartition(Map.of("stage", outputs));
+        work(2);
+        broker.deleteTopic();
+
+        assertThat(restoreOutput().getGroupsAtRiskList())
+                .singleElement()
+                .satisfies(queue -> assertThat(queue.getRewindToList())
+                        .extracting(RewindOffset::getPartition, RewindOffset::getOffset)
+                        .containsExactly(tuple(0, 2L), tuple(1, 1L)));
+    }
+
+    @Test
+    void aQueueIsNamedWithoutOffsetsIfThoseOfOnePartitionAreNotKnown() {
+        kind = BackupKeys.QUEUES;
+        work(2);
+        addShardWithOtherPartition(Map.of());
+        broker.deleteTopic();
+
+        assertThat(restoreOutput().getGroupsAtRiskList())
+                .singleElement()
+                .satisfies(queue -> assertThat(queue.getRewindToList()).isEmpty());
+    }
+
+    private void addShardWithOtherPartition(Map<String, Set<TopicId>> itsOutputs) {
+        otherShards.add(
+                new Backups.ShardOffsets(kind, 1, 0, List.of(new SavedOffset("stage", ADDED, 1, "")), itsOutputs));
+        broker.pass(3_000);
     }
 
     @Test
