@@ -59,9 +59,12 @@ record NodeRestores(
                 new CoordinatedOffsets(
                         parts.coordinators()::snapshots, shared.queues()::snapshots, parts.session()::image),
                 partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers));
+        // A read waits while the registry has no leader, and must not hold up the other backups.
+        Executor reader = threads.workers("backup-schemas", 1);
         SchemaSeries<RegistryImage> registry = new SchemaSeries<>(
                 context,
                 () -> Optional.of(schemas.image()).filter(image -> !image.equals(RegistryImage.EMPTY)),
+                () -> CompletableFuture.supplyAsync(schemas::current, reader),
                 image -> new SchemasBackup(image.schemaCount(), ByteBuffer.wrap(RegistryCodec.snapshotOf(image))));
         metrics.register(
                 Metric.REMOTE_BACKUP_LAG,

@@ -5,6 +5,7 @@ import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -12,25 +13,45 @@ import java.util.function.Supplier;
  * The backups of the schema registry, which the first live broker writes. Owned by: the context's loop, but for the
  * public methods, which any thread may call.
  *
+ * <p>A backup sorts by the metadata's index, so that of a former writer is never the newest. But a broker with new
+ * metadata may have an old copy of the registry. So it saves a state only after it has caught up at that index.
+ *
  * @param <S> an immutable state of the registry. A state that equals the saved one is not saved again
  */
 public final class SchemaSeries<S> {
     private static final long LOOK_MS = 2_000;
     private static final int KEPT = 3;
 
+    /** A state with every change that was acknowledged before the metadata had this index. */
+    private record Confirmed<S>(S state, long index) {}
+
     private final BackupContext context;
     private final Supplier<Optional<S>> state;
+    private final Supplier<CompletableFuture<?>> catchUp;
     private final Function<S, SchemasBackup> encoder;
 
     /** Null while another broker is in charge. */
     private BackupSeries series;
 
+    /** Null until it has caught up for this series. */
+    private Confirmed<S> confirmed;
+
+    private boolean isCatchingUp;
+    private long unconfirmedSinceMs = Long.MAX_VALUE;
     private volatile long overdueMs;
 
-    /** {@code state} is empty until this broker has read a record of the registry. */
-    public SchemaSeries(BackupContext context, Supplier<Optional<S>> state, Function<S, SchemasBackup> encoder) {
+    /**
+     * @param state empty until this broker has read a record of the registry
+     * @param catchUp completes once the state has every change that was acknowledged before the call
+     */
+    public SchemaSeries(
+            BackupContext context,
+            Supplier<Optional<S>> state,
+            Supplier<CompletableFuture<?>> catchUp,
+            Function<S, SchemasBackup> encoder) {
         this.context = context;
         this.state = state;
+        this.catchUp = catchUp;
         this.encoder = encoder;
     }
 
@@ -49,16 +70,50 @@ public final class SchemaSeries<S> {
         Optional<S> present = state.get();
         if (present.isEmpty() || !Backups.isWorthSaving(image) || !image.isFirstLive(context.self())) {
             series = null;
+            confirmed = null;
+            unconfirmedSinceMs = Long.MAX_VALUE;
             overdueMs = 0;
             return;
         }
         if (series == null) {
             series = new BackupSeries(context, BackupKeys.SCHEMAS.prefix(image.clusterId()), KEPT);
         }
+        long nowMs = context.loop().clock().nowMs();
+        if (confirmed == null || !confirmed.state().equals(present.get())) {
+            unconfirmedSinceMs = Math.min(unconfirmedSinceMs, nowMs);
+            confirm(image.index());
+        } else {
+            save(confirmed);
+        }
+        overdueMs = Math.max(series.overdueMs(), nowMs - Math.min(unconfirmedSinceMs, nowMs));
+    }
+
+    private void confirm(long index) {
+        if (!isCatchingUp) {
+            isCatchingUp = true;
+            BackupSeries asking = series;
+            var unused = catchUp.get()
+                    .whenCompleteAsync((done, failure) -> caughtUp(asking, index, failure), context.loop());
+        }
+    }
+
+    private void caughtUp(BackupSeries asking, long index, Throwable failure) {
+        isCatchingUp = false;
+        if (failure != null) {
+            asking.warn("cannot read the newest schemas for a backup", failure);
+        } else if (asking.equals(series)) {
+            state.get().ifPresent(newest -> {
+                confirmed = new Confirmed<>(newest, index);
+                unconfirmedSinceMs = Long.MAX_VALUE;
+                save(confirmed);
+            });
+        }
+    }
+
+    private void save(Confirmed<S> newest) {
         series.offer(
-                List.of(present.get()),
-                image.index(),
-                timeMs -> encoder.apply(present.get()).encode());
-        overdueMs = series.overdueMs();
+                List.of(newest.state()),
+                newest.index(),
+                timeMs -> encoder.apply(newest.state()).encode());
     }
 }

@@ -5,12 +5,15 @@ import io.lograft.access.AccessRule;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
 import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.validation.SchemaRules;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.placement.TopicPlacement;
 import io.lograft.model.Amount;
+import io.lograft.model.InternalTopic;
 import io.lograft.proto.v1.RestorableTopic;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.wire.WireBytes;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 
 /** Tells the operator what a restore brings back. Pure. */
 final class RestoreReport {
@@ -49,6 +53,7 @@ final class RestoreReport {
                 .setSchemaCount(backup.schemas().map(SchemasBackup::schemaCount).orElse(0))
                 .addAllGroupsAtRisk(offsets.atRisk())
                 .addAllNotes(backup.notes())
+                .addAllNotes(ofMissingSchemas(backup).stream().toList())
                 .addAllNotes(plan.notes())
                 .addAllNotes(offsets.notes());
         int liveCount = TopicPlacement.candidates(image).size();
@@ -68,6 +73,26 @@ final class RestoreReport {
                     + " live, so these topics get fewer replicas than they had: " + Amount.some(reduced));
         }
         return report;
+    }
+
+    /** Empty if the schemas are restored, or if nothing shows that the source had any. */
+    private static Optional<String> ofMissingSchemas(ClusterBackup backup) {
+        Collection<TopicImage> topics = backup.image().topics();
+        boolean hadRegistry =
+                topics.stream().anyMatch(topic -> topic.internalTopic().equals(Optional.of(InternalTopic.SCHEMAS)));
+        List<String> validated = topics.stream()
+                .filter(topic -> SchemaRules.of(topic.configs()).checksAnything())
+                .map(TopicImage::name)
+                .toList();
+        if (backup.schemas().isPresent() || (!hadRegistry && validated.isEmpty())) {
+            return Optional.empty();
+        }
+        String note = "there is no backup of the schemas, so a new schema may get an id that restored records use;"
+                + " import the schemas with their ids before producers start";
+        return Optional.of(
+                validated.isEmpty()
+                        ? note
+                        : note + "; these topics validate records by them: " + Amount.some(validated));
     }
 
     /** What comes back of a topic with these pointers. */

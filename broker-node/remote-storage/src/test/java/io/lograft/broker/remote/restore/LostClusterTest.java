@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,7 @@ final class LostClusterTest {
                                         new SavedOffset("ahead", ORDERS, 900, ""))),
                         new Backups.ShardOffsets(
                                 BackupKeys.QUEUES, 0, 0, List.of(new SavedOffset("jobs", ORDERS, 80, "")))));
-        new SchemaSeries<>(RestoreRig.backupContext(original), () -> Optional.of(SCHEMAS), state -> state).start();
+        backUpSchemas(original);
         original.submit(new MetadataCommand.AlterAccess(List.of(new BlockedUser("mallory")), List.of()));
         original.submit(new MetadataCommand.AlterSettings(
                 BILLING, new TreeMap<>(Map.of("share.auto.offset.reset", "earliest")), new TreeSet<>(), false));
@@ -91,6 +92,15 @@ final class LostClusterTest {
                 new MetadataRecord.ClusterRecord("second", MetadataVersion.LATEST),
                 second.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
         second.store.objects.putAll(original.store.objects);
+    }
+
+    private static void backUpSchemas(TieredBroker broker) {
+        new SchemaSeries<>(
+                        RestoreRig.backupContext(broker),
+                        () -> Optional.of(SCHEMAS),
+                        () -> CompletableFuture.completedFuture(null),
+                        state -> state)
+                .start();
     }
 
     private ClusterRestore restore() {
@@ -173,6 +183,60 @@ final class LostClusterTest {
 
     @Test
     void aClusterThatHasOnlySchemasIsRestored() {
+        backUpAClusterWithOnlySchemas();
+
+        assertThat(run(from(URL)).getNotesList()).isEmpty();
+
+        assertThat(schemas).containsExactly(SCHEMAS);
+        assertThat(second.image().remote().origin().orElseThrow().isComplete()).isTrue();
+    }
+
+    @Test
+    void aBrokerWithAnOldCopyOfTheRegistrySavesNothingUntilItHasCaughtUp() {
+        AtomicReference<SchemasBackup> copy = new AtomicReference<>(new SchemasBackup(1, ByteBuffer.allocate(1)));
+        List<String> saved = keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "");
+        SchemaSeries<SchemasBackup> successor = new SchemaSeries<>(
+                RestoreRig.backupContext(original),
+                () -> Optional.of(copy.get()),
+                () -> copy.get().equals(SCHEMAS)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(new IllegalStateException("the leader does not answer")),
+                state -> state);
+        successor.start();
+        original.pass(10_000);
+        assertThat(keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "")).isEqualTo(saved);
+        assertThat(successor.overdueMs()).isGreaterThan(5_000);
+
+        copy.set(SCHEMAS);
+        original.pass(5_000);
+
+        assertThat(keys(original, BackupKeys.SCHEMAS.prefix("cluster"), "")).hasSize(saved.size() + 1);
+        assertThat(successor.overdueMs()).isZero();
+    }
+
+    @Test
+    void thePlanSaysSoIfARegistryHasNoBackup() {
+        backUpAClusterWithOnlySchemas();
+        lose(key -> key.startsWith(BackupKeys.SCHEMAS.prefix("cluster")));
+
+        assertThat(run(from(URL).setExecute(false)).getNotesList())
+                .singleElement()
+                .asString()
+                .contains("no backup of the schemas");
+    }
+
+    @Test
+    void topicsThatValidateRecordsAreNamedIfNoSchemaIsRestored() {
+        original.alter("value.schema.validation=id");
+        original.pass(3_000);
+        second.store.objects.putAll(original.store.objects);
+        lose(key -> key.startsWith(BackupKeys.SCHEMAS.prefix("cluster")));
+
+        assertThat(run(from(URL)).getNotesList())
+                .anyMatch(note -> note.contains("validate") && note.endsWith(": orders"));
+    }
+
+    private void backUpAClusterWithOnlySchemas() {
         TieredBroker registry = RestoreRig.tiered();
         registry.dropDisk();
         registry.continueWith(List.of(
@@ -189,15 +253,10 @@ final class LostClusterTest {
                 true,
                 false));
         RestoreRig.backUp(registry, List.of());
-        new SchemaSeries<>(RestoreRig.backupContext(registry), () -> Optional.of(SCHEMAS), state -> state).start();
+        backUpSchemas(registry);
         registry.pass(3_000);
         second.store.objects.clear();
         second.store.objects.putAll(registry.store.objects);
-
-        run(from(URL));
-
-        assertThat(schemas).containsExactly(SCHEMAS);
-        assertThat(second.image().remote().origin().orElseThrow().isComplete()).isTrue();
     }
 
     @Test
