@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -49,10 +50,16 @@ public final class UnclaimedLogs {
                 store.createDirectory(directory);
             }
         }
-        for (String file : store.list(name)) {
+        List<String> files = store.list(name);
+        for (String file : files) {
             if (!LogDirectory.isLeftover(file)) {
                 storage.disk().link(name + "/" + file, kept + "/" + file);
             }
+        }
+        // A log that could not be opened still has its marks, and its newest records may be only in the journal.
+        for (JournalMark mark : JournalMark.among(files)) {
+            String journal = mark.journal().fileName();
+            storage.disk().link(journal, place + "/" + journal);
         }
         for (String directory : List.of(kept, place, "unclaimed", "")) {
             store.syncDirectory(directory);

@@ -8,6 +8,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.ForwardingStore;
 import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaSettings;
@@ -125,8 +126,10 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         }
 
         @Override
-        public void link(String file, String secondName) {
-            throw new UnsupportedOperationException();
+        public void link(String file, String secondName) throws IOException {
+            if (files.exists(file) && !files.exists(secondName)) {
+                WholeFile.replace(files, secondName, WholeFile.read(files, file));
+            }
         }
 
         boolean isMarkedClean() {
