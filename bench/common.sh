@@ -13,6 +13,7 @@ export PEER_HOME=${PEER_HOME:-$dir/kafka}
 "$home/bin/lograft" --prepare
 jdk=$("$home/bin/lograft" --build-tools)
 java=$jdk/bin/java
+sdk_jars="$home/cli/target/dist/lib/*"
 
 now_ms() { date +%s%3N; }
 note() { printf '%s\n' "$*" >&2; }
@@ -21,6 +22,10 @@ lograft() { "$home/bin/lograft" --bootstrap "127.0.0.1:$port" "$@"; }
 kafka_java() {
   "$java" -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -Dpeer.log=ERROR \
     "-Dlog4j2.configurationFile=$PEER_HOME/log4j2.xml" -cp "$PEER_HOME/libs/*${peer_classes:+:$peer_classes}" "$@"
+}
+# sdk_java CLASS ARGUMENT…: runs a class, or a source file, with the SDK's jars.
+sdk_java() {
+  "$java" -Xmx512m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$sdk_jars${peer_classes:+:$peer_classes}" "$@"
 }
 # json_number FIELD JSON
 json_number() { sed -n "s/.*\"$1\":\([0-9.E]*\).*/\1/p" <<< "$2"; }

@@ -15,7 +15,7 @@ set -euo pipefail
 results=$dir/healing-$(date +%Y%m%d-%H%M%S).tsv
 work=$dir/healing
 copy_mb=${COPY_MB:-600}
-sdk_jars="$home/cli/target/dist/lib/*"
+peer_classes=$work/classes
 
 # Each round gets new brokers, in a subshell that stops them.
 round() (
@@ -24,8 +24,7 @@ round() (
   # Each broker has three of four partitions.
   lograft perf produce old --create -p 12 -r 3 --size 10000 --records $((copy_mb * 100 * 4 / 3)) > /dev/null
   forget_cached "$work/data"
-  figures=$("$java" -Xmx512m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$sdk_jars:$work/classes" \
-    HealingLoad "127.0.0.1:$port" 4 "$(tail -n 1 <<< "$brokers_pids")" "${RATE:-5000}" "${LEAD:-20}" "${WINDOW:-10}")
+  figures=$(sdk_java HealingLoad "127.0.0.1:$port" 4 "$(tail -n 1 <<< "$brokers_pids")" "${RATE:-5000}" "${LEAD:-20}" "${WINDOW:-10}")
   read -r usual_p50 usual_p99 p50 p99 seconds <<< "$figures"
   row SDK "before" "p50 ms" "$usual_p50"
   row SDK "before" "p99 ms" "$usual_p99"
@@ -35,7 +34,7 @@ round() (
   row SDK "healing $copy_mb MB" "seconds" "$seconds"
 )
 
-mkdir -p "$work/classes"
-"$jdk/bin/javac" -proc:none -d "$work/classes" -cp "$sdk_jars" "$home/bench/HealingLoad.java" "$home/bench/peers/PacedWrites.java"
+mkdir -p "$peer_classes"
+"$jdk/bin/javac" -proc:none -d "$peer_classes" -cp "$sdk_jars" "$home/bench/HealingLoad.java" "$home/bench/peers/PacedWrites.java"
 for ((run = 0; run < ${RUNS:-3}; run++)); do round; done
 table

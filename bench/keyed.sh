@@ -21,7 +21,6 @@ results=$dir/keyed-$(date +%Y%m%d-%H%M%S).tsv
 systems=${SYSTEMS:-${peer:+Kafka Lograft} SDK}
 work=$dir/keyed
 peer_classes=$work/classes
-sdk_jars="$home/cli/target/dist/lib/*"
 
 build() {
   local shared=("$home/bench/keyed/KeyedLoad.java" "$home/bench/peers/PacedWrites.java")
@@ -39,10 +38,6 @@ on_disk() {
   local iops=0 micros=0
   [[ $disk == local ]] || iops=3000 micros=1000
   LD_PRELOAD=$work/slow-disk.so SLOW_DISK_COUNTS=$work/counts SLOW_DISK_IOPS=$iops SLOW_DISK_MICROS=$micros "$@"
-}
-
-sdk_java() {
-  "$java" -Xmx512m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$sdk_jars:$peer_classes" "$@"
 }
 
 # measure SYSTEM PIDS CLIENT…: the client's command ends with the brokers' address.

@@ -36,8 +36,7 @@ on_kafka() (
 on_lograft() (
   start_three "$dir/queues-data"
   with_kafkas_client "127.0.0.1:$((port + 3))" $((records / 3)) | collect Lograft
-  "$java" -Xmx512m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$home/cli/target/dist/lib/*" \
-    "$home/bench/SdkQueues.java" "127.0.0.1:$port" "$records" "${WORKERS:-64}" "$case_ms" | collect Lograft
+  sdk_java "$home/bench/SdkQueues.java" "127.0.0.1:$port" "$records" "${WORKERS:-64}" "$case_ms" | collect Lograft
 )
 
 "$peer/setup.sh" >&2

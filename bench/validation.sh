@@ -16,7 +16,6 @@ trap 'lograft local stop --dir "$data" --port "$port" > /dev/null 2>&1 || true; 
 rm -rf "$data"
 lograft local start --brokers 1 --dir "$data" --port "$port" >&2
 
-"$java" -Xmx512m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$home/cli/target/dist/lib/*" \
-  "$home/bench/ValidationCost.java" "127.0.0.1:$port" "$(cut -d' ' -f1 "$data"/broker-1/process)" "${RECORDS:-2000000}" "${ROUNDS:-3}" \
+sdk_java "$home/bench/ValidationCost.java" "127.0.0.1:$port" "$(cut -d' ' -f1 "$data"/broker-1/process)" "${RECORDS:-2000000}" "${ROUNDS:-3}" \
   | while IFS=$'\t' read -r what figure value; do row Lograft "$what" "$figure" "$value"; done
 table

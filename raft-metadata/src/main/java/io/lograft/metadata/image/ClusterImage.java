@@ -181,6 +181,14 @@ public final class ClusterImage {
                 .isPresent();
     }
 
+    /**
+     * True if only the uploaded records are left of what the topic had in that leader epoch, because it is deleted and
+     * can be restored, or was restored later.
+     */
+    public boolean isCutToUploadsSince(TopicId id, int leaderEpoch) {
+        return topic(id).map(topic -> topic.restoredEpoch() > leaderEpoch).orElseGet(() -> remote().isRestorable(id));
+    }
+
     /** For whom something is set. */
     public Collection<SettingsOwner> settingsOwners() {
         return settings.keySet();

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 public final class KafkaLogDirectory implements AutoCloseable {
     private static final Pattern PARTITION = Pattern.compile("(?<topic>[a-zA-Z0-9._-]{1,249})-(?<number>\\d{1,9})");
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
+
+    /** As in the broker's {@code JournalMark}, which this package may not use. */
     private static final String JOURNAL_MARK_SUFFIX = ".journaled";
 
     private final Path path;

@@ -14,7 +14,6 @@ import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.image.TopicImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -95,17 +94,12 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
         if (records.isEmpty() || CoordinatorRuntime.concernsTopics(before, now, records.get())) {
             TopicCatalog catalog = new ImageCatalog(now, image, mayRead);
             runtime.topicsChanged((core, turn) -> core.topicsChanged(catalog, turn));
-            if (before.topics().stream().anyMatch(topic -> losesRecords(topic, now))) {
+            if (before.topics().stream()
+                    .anyMatch(topic -> now.isCutToUploadsSince(topic.id(), topic.restoredEpoch()))) {
                 // A commit that waits until the topic is restored would count for the new records at its offsets.
                 runtime.refuseEarlyRequests();
             }
         }
-    }
-
-    private static boolean losesRecords(TopicImage before, ClusterImage now) {
-        return now.topic(before.id())
-                .map(topic -> topic.restoredEpoch() > before.restoredEpoch())
-                .orElseGet(() -> now.remote().isRestorable(before.id()));
     }
 
     /** As {@link CoordinatorRuntime#handle}. */

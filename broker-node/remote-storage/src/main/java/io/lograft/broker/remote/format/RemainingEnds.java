@@ -19,11 +19,8 @@ public interface RemainingEnds {
 
     /** Counts all records, unless the topic is deleted or was restored after that epoch. Then only the uploaded are left. */
     static RemainingEnds keptIn(ClusterImage image) {
-        return (partition, leaderEpoch) -> {
-            boolean isCut = image.topic(partition.topic())
-                    .map(topic -> topic.restoredEpoch() > leaderEpoch)
-                    .orElseGet(() -> image.remote().isRestorable(partition.topic()));
-            return isCut ? uploadedIn(image).of(partition, leaderEpoch) : Long.MAX_VALUE;
-        };
+        return (partition, leaderEpoch) -> image.isCutToUploadsSince(partition.topic(), leaderEpoch)
+                ? uploadedIn(image).of(partition, leaderEpoch)
+                : Long.MAX_VALUE;
     }
 }
