@@ -12,6 +12,8 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.StreamKind;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskRoom;
@@ -124,10 +126,25 @@ public final class FuzzedBroker implements AutoCloseable {
 
     /** Leads {@link #LED} in this epoch. The other broker never fetches, so nothing is committed while it is in sync. */
     public void lead(int leaderEpoch, boolean isOtherInSync) {
+        elect(SELF, leaderEpoch, isOtherInSync);
+    }
+
+    /** The other broker leads {@link #LED} in this epoch, and has accepted this one as its follower with all its records. */
+    public void follow(int leaderEpoch) {
+        elect(OTHER, leaderEpoch, true);
+        PartitionRuntime follower = registry.find(LED).orElseThrow();
+        long endOffset = follower.log().logEndOffset();
+        follower.deliver(new ReplicaEvent.LeaderStreamOpened(OTHER, StreamKind.IN_SYNC, 1));
+        follower.deliver(new ReplicaEvent.FollowingReceived(
+                1, leaderEpoch, FOLLOW_NUMBER, endOffset, false, endOffset, null, 0));
+        settle();
+    }
+
+    private void elect(BrokerId leader, int leaderEpoch, boolean isOtherInSync) {
         PartitionConfiguration configuration = new PartitionConfiguration(
                 SELF,
                 BROKER_EPOCH,
-                Optional.of(SELF),
+                Optional.of(leader),
                 leaderEpoch,
                 ++partitionEpoch,
                 List.of(member(SELF, true), member(OTHER, isOtherInSync)),

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.metrics.BrokerMetrics;
+import io.lograft.broker.service.Leaderships;
 import io.lograft.broker.service.read.ReadBuffers;
 import io.lograft.broker.service.read.SlowSource;
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.FetchPosition;
@@ -23,17 +27,21 @@ import org.junit.jupiter.api.Test;
 
 /** A stream that reads a partition with four records that cannot be read at once. */
 final class FetchSessionTest {
+    private static final String RACK = "a";
+
     private final FuzzedBroker broker = new FuzzedBroker();
     private final SlowSource source = new SlowSource();
     private final List<FetchedPartition> received = new ArrayList<>();
+    private final SetClock clock = new SetClock();
+    private final EventLoop loop = EventLoop.withoutThread("session", clock, () -> {});
     private final FetchSession session = new FetchSession(
             new FetchSession.Environment(
-                    broker.reader(new NothingElse(), source),
+                    broker.reader(new OneRack(), source),
                     new NothingElse(),
                     BrokerMetrics.NONE,
                     ReadBuffers.onHeap(),
                     new FetchBacklog(1 << 30)),
-            broker.loop(),
+            loop,
             new ReadyClient());
 
     private int responseCount;
@@ -51,7 +59,7 @@ final class FetchSessionTest {
         assertThat(source.preparations()).isEqualTo(1);
 
         source.arrive();
-        broker.settle();
+        settle();
         assertThat(received).singleElement().satisfies(pushed -> {
             assertThat(pushed.getRecords().size()).isEqualTo(2 * FuzzedBroker.batch().length);
             assertThat(pushed.getHighWatermark()).isEqualTo(4);
@@ -62,7 +70,7 @@ final class FetchSessionTest {
     void smallPiecesShareAResponse() {
         send(assign(FuzzedBroker.LED, 0, 1).setMaxPartitionBytes(1));
         source.arrive();
-        broker.settle();
+        settle();
 
         assertThat(received).hasSize(2);
         assertThat(responseCount).isOne();
@@ -73,7 +81,7 @@ final class FetchSessionTest {
         send(assign(FuzzedBroker.LED, 0, 1));
         send(assign(FuzzedBroker.LED, 2, 2));
         source.arrive();
-        broker.settle();
+        settle();
         assertThat(received).singleElement().satisfies(pushed -> {
             assertThat(pushed.getNumber()).isEqualTo(2);
             assertThat(pushed.getRecords().size()).isEqualTo(FuzzedBroker.batch().length);
@@ -84,11 +92,11 @@ final class FetchSessionTest {
     void aPartitionThatIsReadToItsEndGetsATurnWhenItChanges() {
         send(assign(FuzzedBroker.LED, 0, 1));
         source.arrive();
-        broker.settle();
+        settle();
         received.clear();
 
         broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
-        broker.settle();
+        settle();
 
         assertThat(received)
                 .extracting(FetchedPartition::getFailure)
@@ -99,7 +107,7 @@ final class FetchSessionTest {
     void aLaterFailureIsTold() {
         send(assign(FuzzedBroker.LED, 0, 1));
         source.fail("the bucket is gone");
-        broker.settle();
+        settle();
         assertThat(received)
                 .extracting(FetchedPartition::getFailure)
                 .containsExactly(Failures.of(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, "orders-0: the bucket is gone"));
@@ -116,6 +124,64 @@ final class FetchSessionTest {
                 .containsExactlyInAnyOrder(1, 2);
     }
 
+    @Test
+    void aPositionOfALaterLeaderEpochIsServedOnceThisBrokerLeadsInIt() {
+        assignInNextEpoch();
+        broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
+
+        pass(100);
+
+        assertThat(received).extracting(FetchedPartition::getHighWatermark).containsExactly(4L);
+    }
+
+    @Test
+    void aFollowerThatAdmitsAPositionAtTheSecondAttemptPushesItsRecords() {
+        assignInNextEpoch();
+        broker.follow(FuzzedBroker.LEADER_EPOCH + 1);
+        settle();
+
+        pass(100);
+
+        assertThat(received)
+                .singleElement()
+                .satisfies(pushed -> assertThat(pushed.getRecords().size()).isEqualTo(2 * FuzzedBroker.batch().length));
+    }
+
+    @Test
+    void aPositionThatWasReplacedMeanwhileIsNotJudgedAgain() {
+        assignInNextEpoch();
+        broker.lead(FuzzedBroker.LEADER_EPOCH + 1, false);
+        send(assign(FuzzedBroker.LED, 2, 2));
+
+        pass(100);
+
+        assertThat(received).extracting(FetchedPartition::getNumber).containsExactly(2L);
+    }
+
+    /** The client has heard of an election before this broker has. */
+    private void assignInNextEpoch() {
+        source.arrive();
+        FetchRequest.Builder request = assign(FuzzedBroker.LED, 0, 1);
+        request.getAssignBuilder(0)
+                .setCurrentLeaderEpoch(FuzzedBroker.LEADER_EPOCH + 1)
+                .setRack(RACK);
+        send(request);
+        assertThat(received).isEmpty();
+    }
+
+    private void pass(long ms) {
+        clock.nowMs += ms;
+        settle();
+    }
+
+    /** The session and the replicas take turns, until each has answered the other. */
+    private void settle() {
+        for (int turn = 0; turn < 10; turn++) {
+            broker.settle();
+            loop.runBatch();
+        }
+    }
+
     private static FetchRequest.Builder assign(PartitionId partition, long offset, int number) {
         return FetchRequest.newBuilder()
                 .addAssign(FetchPosition.newBuilder()
@@ -129,7 +195,33 @@ final class FetchSessionTest {
 
     private void send(FetchRequest.Builder request) {
         session.onNext(request.setCreditBytes(1 << 20).build());
-        broker.settle();
+        settle();
+    }
+
+    private static final class SetClock implements Clock {
+        private long nowMs;
+
+        @Override
+        public long nowMs() {
+            return nowMs;
+        }
+
+        @Override
+        public long wallMs() {
+            return nowMs;
+        }
+    }
+
+    private static final class OneRack implements Leaderships {
+        @Override
+        public Absence absence(PartitionId partition) {
+            return new NothingElse().absence(partition);
+        }
+
+        @Override
+        public String rack(BrokerId broker) {
+            return RACK;
+        }
     }
 
     /** Takes all that it is sent. */
