@@ -324,13 +324,20 @@ class DamagedFilesTest {
         boolean accepts(Path file);
     }
 
-    /** The victim's files in the directories of partitions, ordered by name. */
+    /** The victim's files, ordered by name. The logs that it has given up may vanish at any time, and are left out. */
     private List<Path> files(FileChoice choice) throws IOException {
-        try (Stream<Path> all = Files.walk(brokers.logDirectory(VICTIM))) {
-            return all.filter(Files::isRegularFile)
-                    .filter(choice::accepts)
-                    .sorted()
-                    .toList();
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> entries = Files.list(brokers.logDirectory(VICTIM))) {
+            for (Path entry : entries.toList()) {
+                if (Files.isRegularFile(entry)) {
+                    found.add(entry);
+                } else if (Files.isDirectory(entry) && !entry.toString().matches(".*-(damaged|delete)")) {
+                    try (Stream<Path> all = Files.walk(entry)) {
+                        found.addAll(all.filter(Files::isRegularFile).toList());
+                    }
+                }
+            }
         }
+        return found.stream().filter(choice::accepts).sorted().toList();
     }
 }

@@ -93,6 +93,8 @@ public final class LogDump {
                 PartitionDump.dump(out, journals, child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
+            } else if (name.endsWith("-damaged")) {
+                out.notice(child, -1, -1, "a damaged log that is set aside until its replica is in sync");
             } else if (MetadataDump.isMetadata(child)) {
                 new MetadataDump(out).dump(child);
             } else {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One log directory of the broker, locked by this process. Used by one thread at a time, except for
@@ -307,8 +308,11 @@ public final class LogDirectory implements AutoCloseable {
         return journals.hasFormer();
     }
 
+    /** With the damaged logs that are set aside, because they need their journals too. */
     private List<String> partitionDirectories() throws IOException {
-        return names().stream().map(TopicPartition::toString).toList();
+        return Stream.concat(
+                        names().stream().map(TopicPartition::toString), new DamagedLogs(store).list().keySet().stream())
+                .toList();
     }
 
     /** True for a file of a partition that its next opening deletes, and another thread may be deleting now. */
@@ -352,6 +356,17 @@ public final class LogDirectory implements AutoCloseable {
      */
     public void deletePartition(TopicPartition name, TopicId topicId) throws IOException {
         new DeletedTrees(store).giveAway(name.toString(), name.topic(), "-" + name.partition() + "." + topicId);
+        forgetCheckpoints(name);
+    }
+
+    /** As {@link #deletePartition}, but the files are left to {@link DamagedLogs}. */
+    public void setAside(TopicPartition name, TopicId topicId) throws IOException {
+        journals.keepFor(name.toString());
+        new DamagedLogs(store).add(name, topicId);
+        forgetCheckpoints(name);
+    }
+
+    private void forgetCheckpoints(TopicPartition name) {
         recoveryPoints.remove(name);
         highWatermarks.remove(name);
         logStarts.remove(name);

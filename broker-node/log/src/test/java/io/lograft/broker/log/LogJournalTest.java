@@ -214,6 +214,23 @@ final class LogJournalTest {
     }
 
     @Test
+    void aJournalIsKeptForALogThatIsSetAside() throws IOException {
+        write(logs, "second");
+        recover(0);
+        directory.setAside(name(1), LogHarness.ID);
+        for (int i = 2; i < LOGS; i++) {
+            directory.deletePartition(name(i), LogHarness.ID);
+        }
+        recover(0);
+
+        directory.deleteFormerJournals();
+
+        store.rename("orders-1." + LogHarness.ID + "-damaged", "orders-1");
+        assertThat(directory.openPartition(name(1), LogConfig.DEFAULTS, 2_000).logEndOffset())
+                .isEqualTo(2);
+    }
+
+    @Test
     void aCleanShutdownLeavesNeitherJournalNorMarks() throws IOException {
         write(logs, "second");
         for (PartitionLog log : logs) {

@@ -123,6 +123,7 @@ public final class HostedReplicas implements ReplicaKeeper {
         }
         hosts.usable()
                 .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
+        hosts.usable().forEach(host -> host.replicas().dropDamaged(id -> !known.containsKey(id)));
     }
 
     /** True if the files of this name are those of a deleted topic that is restored under another name. */
@@ -145,7 +146,12 @@ public final class HostedReplicas implements ReplicaKeeper {
         if (!isStopping) {
             renames.removed(partition, name);
             on(name, new LifeEvent.Unwanted(partition));
+            dropDamaged(partition);
         }
+    }
+
+    private void dropDamaged(PartitionId partition) {
+        hosts.usable().forEach(host -> host.replicas().dropDamaged(partition));
     }
 
     /** Takes the failures that the replicas of a directory meet. Any thread. */
@@ -178,6 +184,9 @@ public final class HostedReplicas implements ReplicaKeeper {
             troubled.add(name);
         } else {
             troubled.remove(name);
+        }
+        if (hosted.life().isInSync()) {
+            dropDamaged(hosted.life().place().orElseThrow().id());
         }
         if (hosted.life().isOver()) {
             lives.remove(name);
@@ -242,23 +251,28 @@ public final class HostedReplicas implements ReplicaKeeper {
             case LifeEffect.Stop stop ->
                 FileWork.then(host.stop(place.id()), loop, () -> on(name, new LifeEvent.Stopped()));
             case LifeEffect.Delete delete ->
-                FileWork.then(
-                        host.delete(name, place.id().topic()),
-                        loop,
-                        nothing -> on(name, new LifeEvent.Deleted(place.directory())),
-                        failed -> deleteFailed(name, place, failed));
+                awaitFreeName(host.delete(name, place.id().topic()), name, place);
+            case LifeEffect.SetAside aside -> awaitFreeName(host.setAside(name, place.id()), name, place);
             case LifeEffect.DropCopy drop -> host.dropCopy(place.id(), name);
             case LifeEffect.AwaitRoom await ->
                 host.whenRoom(() -> loop.execute(() -> on(name, new LifeEvent.RoomFound())));
         }
     }
 
+    private void awaitFreeName(CompletableFuture<Void> removal, TopicPartition name, Place place) {
+        FileWork.then(
+                removal,
+                loop,
+                nothing -> on(name, new LifeEvent.Deleted(place.directory())),
+                failed -> deleteFailed(name, place, failed));
+    }
+
     private void answerForAbsentDirectory(TopicPartition name, LifeEffect.InDirectory effect) {
         switch (effect) {
             case LifeEffect.Open open -> on(name, new LifeEvent.OpenFailed(Obstacle.FAILED_DIRECTORY, ""));
             case LifeEffect.Stop stop -> on(name, new LifeEvent.Stopped());
-            case LifeEffect.Delete delete ->
-                on(name, new LifeEvent.Deleted(delete.place().directory()));
+            case LifeEffect.Delete _, LifeEffect.SetAside _ ->
+                on(name, new LifeEvent.Deleted(effect.place().directory()));
             case LifeEffect.Configure _, LifeEffect.Halt _, LifeEffect.DropCopy _, LifeEffect.AwaitRoom _ ->
                 throw new IllegalStateException(name + " was never opened: " + effect);
         }

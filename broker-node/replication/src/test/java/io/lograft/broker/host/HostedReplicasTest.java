@@ -21,6 +21,7 @@ import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -47,6 +48,7 @@ final class HostedReplicasTest {
     private static final ReplicaSpec OLD = spec("orders", 1, HostFixture.BROKER_EPOCH, true);
     private static final ReplicaSpec NEW = spec("orders", 2, HostFixture.BROKER_EPOCH, true);
     private static final ReplicaSpec OTHER = spec("other", 3, HostFixture.BROKER_EPOCH, true);
+    private static final String SET_ASIDE = "orders-0." + OLD.id().topic() + "-damaged";
     private static final long RETRY_MS = 5_000;
 
     private final HostFixture broker = new HostFixture();
@@ -130,6 +132,95 @@ final class HostedReplicasTest {
 
         broker.configure(DiskTroubleTest.inNextEpoch(OLD));
         assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void aDamagedLogIsSetAsideUntilItsSuccessorIsInSync() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(false));
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+        broker.stop();
+        broker.start();
+        broker.replicas.removeUnknown(Map.of(OLD.id(), broker.first.id));
+        broker.configure(behindALeader(false));
+        assertThat(files.exists(SET_ASIDE + "/00000000000000000001.log")).isTrue();
+
+        broker.configure(behindALeader(true));
+
+        assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
+    }
+
+    @Test
+    void aGivenUpReplicaIsSetAsideTooAndGoesWithItsTopic() {
+        damage(true);
+        broker.configure(spec("orders", 1, 9, false));
+        assertThat(files.exists(SET_ASIDE + "/00000000000000000001.log")).isTrue();
+
+        broker.remove(OLD);
+
+        assertThat(files.exists(SET_ASIDE)).isFalse();
+    }
+
+    @Test
+    void aLogThatWasSetAsideGoesIfItsTopicWasDeletedWhileTheBrokerWasDown() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(false));
+        broker.start();
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+
+        broker.replicas.removeUnknown(Map.of());
+        broker.pass(0);
+
+        assertThat(files.list("")).filteredOn(files::isDirectory).isEmpty();
+    }
+
+    @Test
+    void aLogThatCannotBeSetAsideAtOnceIsNotDeletedInstead() throws IOException {
+        restartWithACutSegment();
+        broker.first.isDenied = "orders-0"::equals;
+        broker.configure(behindALeader(false));
+
+        allowAll();
+
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+    }
+
+    @Test
+    void onAFullDiskALogThatWasSetAsideGoesOnceItsSuccessorHasRecords() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(false));
+        files.capacityBytes(1);
+        broker.pass(1_000);
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+
+        files.capacityBytes(1 << 30);
+        appendTwoSegments(broker.running(OLD).log());
+        broker.pass(1_000);
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+        files.capacityBytes(1);
+        broker.pass(1_000);
+
+        assertThat(files.exists(SET_ASIDE)).isFalse();
+    }
+
+    /** The leader never answers. */
+    private static ReplicaSpec behindALeader(boolean isInSync) {
+        BrokerId leader = new BrokerId(2);
+        PartitionConfiguration configuration = new PartitionConfiguration(
+                HostFixture.SELF,
+                HostFixture.BROKER_EPOCH,
+                Optional.of(leader),
+                1,
+                isInSync ? 2 : 1,
+                List.of(
+                        new PartitionConfiguration.Member(
+                                HostFixture.SELF, HostFixture.BROKER_EPOCH, isInSync, false, true),
+                        new PartitionConfiguration.Member(leader, 1, true, false, true)),
+                1,
+                FlushMode.COMMIT,
+                -1);
+        return new ReplicaSpec(OLD.id(), OLD.name(), OLD.log(), OLD.produce(), configuration);
     }
 
     @Test

@@ -166,6 +166,8 @@ final class ProcessWatch implements PartitionRegistry.Watcher {
                     + effect.getClass().getSimpleName());
             if (effect instanceof LifeEffect.Delete delete) {
                 storage.deleted(delete.place().id(), delete.place().directory());
+            } else if (effect instanceof LifeEffect.SetAside aside) {
+                storage.deleted(aside.place().id(), aside.place().directory());
             } else if (effect instanceof LifeEffect.Halt) {
                 storage.damageIsRead();
             }

@@ -23,6 +23,7 @@ public final class DirectoryJournals {
     private final FileStore store;
     private final List<JournalId> former;
     private final Map<JournalId, JournalIndex> read = new HashMap<>();
+    private final Set<JournalId> kept = new HashSet<>();
     /** Null unless this process has one. */
     private LogJournal own;
 
@@ -98,10 +99,25 @@ public final class DirectoryJournals {
             }
         }
         store.syncDirectory("");
+        synchronized (this) {
+            needed.addAll(kept);
+        }
         for (JournalId id : former) {
             if (!needed.contains(id)) {
                 store.delete(id.fileName());
             }
+        }
+    }
+
+    /** To be called before a partition's directory is renamed, so that a running {@link #deleteFormer} misses no mark. */
+    public synchronized void keepFor(String partition) throws IOException {
+        try {
+            kept.addAll(namedIn(partition));
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) != DiskFault.FILE) {
+                throw failed;
+            }
+            kept.addAll(former);
         }
     }
 

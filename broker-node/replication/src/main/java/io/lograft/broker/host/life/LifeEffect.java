@@ -25,6 +25,9 @@ public sealed interface LifeEffect {
     /** Delete the log under the partition's name, if there is one. */
     record Delete(Place place) implements InDirectory {}
 
+    /** As {@link Delete}, with the same outcomes, but keep the damaged files under another name. */
+    record SetAside(Place place) implements InDirectory {}
+
     /** Delete the complete copy that a move has left, if there is one. */
     record DropCopy(Place place) implements InDirectory {}
 

@@ -30,7 +30,7 @@ import java.util.Optional;
  * RUNNING, UNUSABLE damaged, and can be spared              HALTING
  * HALTING           the replica refuses all work            GIVEN_UP; the broker registers again
  * GIVEN_UP          in neither set under a later epoch      LEAVING
- * LEAVING           the replica has stopped                 IDLE; its files are deleted
+ * LEAVING           the replica has stopped                 IDLE; its files are deleted, or set aside if damaged
  * </pre>
  *
  * A displaced replica goes to LEAVING as soon as no operation is under way. Files on which no replica runs, such as
@@ -65,6 +65,9 @@ public final class ReplicaLife {
     /** Found while MOVING, and judged once the replica runs again; null for none. */
     private LifeEvent.Damaged deferredDamage;
 
+    /** Damaged files that make way for an empty log; null for none. */
+    private Place replaced;
+
     private long givenUpInEpoch;
     private boolean isRetrySet;
     private String lastComplaint = "";
@@ -86,7 +89,7 @@ public final class ReplicaLife {
             case LifeEvent.Damaged damaged -> damaged(damaged, effects);
             case LifeEvent.Halted halted -> halted(halted.brokerEpoch(), effects);
             case LifeEvent.Stopped stopped -> stopped(effects);
-            case LifeEvent.Deleted deleted -> idleFiles.remove(deleted.directory());
+            case LifeEvent.Deleted deleted -> deleted(deleted.directory());
             case LifeEvent.DeleteFailed failed -> deleteFailed(failed, effects);
             case LifeEvent.MoveBegan began -> change(State.RUNNING, State.MOVING);
             case LifeEvent.MoveEnded ended -> reopenFrom(State.MOVING, effects);
@@ -173,13 +176,14 @@ public final class ReplicaLife {
         }
         switch (conditionIn(wanted.directory()).orElse(Condition.RECOVERED)) {
             case RECOVERED, UNREADABLE -> open(effects);
-            case DAMAGED -> deleteOnceThereIsALeader(effects);
+            case DAMAGED -> replaceOnceThereIsALeader(effects);
             case DELETING, UNDELETED -> {} // The name is still taken.
         }
     }
 
     /** Without a leader nothing can refill the replica, and its files may be the last that an operator can rescue. */
-    private void deleteOnceThereIsALeader(List<LifeEffect> effects) {
+    private void replaceOnceThereIsALeader(List<LifeEffect> effects) {
+        replaced = wanted.place();
         if (hasLeader()) {
             delete(wanted.place(), effects);
             return;
@@ -308,6 +312,7 @@ public final class ReplicaLife {
         if (now.selfBrokerEpoch() > givenUpInEpoch && now.isOwnLife() && now.isExpendable()) {
             effects.add(new LifeEffect.Report(Level.INFO, "recreating the damaged replica from the leader"));
             effects.add(new LifeEffect.DropCopy(place));
+            replaced = place;
             leave(effects);
         }
     }
@@ -332,9 +337,19 @@ public final class ReplicaLife {
         deferredDamage = null;
     }
 
+    /** A leader that is to refill a damaged replica may be dead, and not fenced yet. So those files are set aside. */
     private void delete(Place files, List<LifeEffect> effects) {
         idleFiles.put(files.directory(), new IdleFiles(Optional.of(files.id()), Condition.DELETING));
-        effects.add(new LifeEffect.Delete(files));
+        boolean isKept =
+                files.equals(replaced) && wanted != null && wanted.spec().id().equals(files.id());
+        effects.add(isKept ? new LifeEffect.SetAside(files) : new LifeEffect.Delete(files));
+    }
+
+    private void deleted(DirectoryId directory) {
+        idleFiles.remove(directory);
+        if (replaced != null && replaced.directory().equals(directory)) {
+            replaced = null;
+        }
     }
 
     private void deleteFailed(LifeEvent.DeleteFailed failed, List<LifeEffect> effects) {
@@ -387,6 +402,15 @@ public final class ReplicaLife {
     /** Empty while IDLE. */
     public Optional<Place> place() {
         return Optional.ofNullable(place);
+    }
+
+    /** True if the replica runs and is in sync, so that damaged files which were set aside for it can go. */
+    public boolean isInSync() {
+        if (state != State.RUNNING) {
+            return false;
+        }
+        PartitionConfiguration now = wanted.spec().configuration();
+        return now.isOwnLife() && now.member(now.self()).orElseThrow().inSync();
     }
 
     /** The partitions whose files have this name, and on which no replica runs. */

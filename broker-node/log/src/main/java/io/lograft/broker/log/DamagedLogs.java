@@ -1,0 +1,60 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.io.DeletedTrees;
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.FittedName;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The damaged logs that are set aside in one log directory, as {@code orders-3.TOPICID-damaged}. No replica runs on
+ * them. They are there for an operator, in case the replicas that should refill them never come back.
+ */
+public final class DamagedLogs {
+    private static final String SUFFIX = "-damaged";
+    private static final Pattern NAME = Pattern.compile(".+-(\\d{1,9})\\.([0-9a-f]{32})(\\.\\d+)?" + SUFFIX);
+
+    private final FileStore store;
+
+    public DamagedLogs(FileStore store) {
+        this.store = store;
+    }
+
+    /** Renames a log's directory, durably. One that was set aside before stays too, as it may have more records. */
+    void add(TopicPartition name, TopicId topic) throws IOException {
+        String rest = "-" + name.partition() + "." + topic;
+        String renamed = FittedName.of(name.topic(), rest + SUFFIX);
+        for (int i = 1; store.exists(renamed); i++) {
+            renamed = FittedName.of(name.topic(), rest + "." + i + SUFFIX);
+        }
+        store.rename(name.toString(), renamed);
+        store.syncDirectory("");
+    }
+
+    /** By the names of their directories. */
+    public Map<String, PartitionId> list() throws IOException {
+        Map<String, PartitionId> found = new TreeMap<>();
+        for (String name : store.list("")) {
+            Matcher parts = NAME.matcher(name);
+            if (parts.matches() && store.isDirectory(name)) {
+                found.put(name, new PartitionId(TopicId.parse(parts.group(2)), Integer.parseInt(parts.group(1))));
+            }
+        }
+        return found;
+    }
+
+    /** Leaves those of a partition to {@link DeletedTrees}. */
+    public void giveAway(PartitionId id) throws IOException {
+        for (Map.Entry<String, PartitionId> log : list().entrySet()) {
+            if (log.getValue().equals(id)) {
+                new DeletedTrees(store).giveAway(log.getKey(), log.getKey(), "");
+            }
+        }
+    }
+}
