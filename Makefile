@@ -17,7 +17,8 @@
 #   make proto-lint       style of the .proto files, and whether they break what was released (proto/buf/lint says more)
 #   make conformance      the simple API in Python, Node.js, Go and C++, on three brokers of its own (ARGUMENTS="python go")
 #   make soak MINUTES=30  random faults every few seconds under load (SEED=… replays the draws, BROKERS=5, RATE=3000),
-#                         then as long under transactions, and under a queue (TESTS=SoakTest, TransactionSoakTest or QueueSoakTest: only one)
+#                         then as long under transactions, under a queue, and with all features on while a broker dies for good
+#                         (TESTS=SoakTest, TransactionSoakTest, QueueSoakTest or EverythingSoakTest: only one)
 #   make formation        100 new clusters on a machine kept busy, each of which loses a broker at once (STARTS=100 BUSY=4)
 #   make fuzz FUZZ=60      coverage-guided fuzzing, so many seconds for each target (TARGETS="DumpFuzz …", KEEP=1 keeps inputs)
 #   make bench RUNS=5     produce, consume and latency on three brokers, beside Kafka and NATS (bench/compare.sh says what can be set)
@@ -118,7 +119,8 @@ conformance:
 	examples/conformance $(ARGUMENTS)
 
 soak:
-	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest) -Dtest.forks=1 $(QUIET_IF_NONE) \
+	$(MVN) package -pl it-tests -am -Dtest=$(or $(TESTS),SoakTest$(COMMA)TransactionSoakTest$(COMMA)QueueSoakTest$(COMMA)EverythingSoakTest) \
+		-Dtest.forks=1 -Dtests.excluded=none $(QUIET_IF_NONE) \
 		-Dsoak.minutes=$(or $(MINUTES),30) -Dsoak.seed=$(SEED_OR_FRESH) $(if $(BROKERS),-Dsoak.brokers=$(BROKERS)) $(if $(RATE),-Dsoak.rate=$(RATE))
 
 formation:

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,7 +56,9 @@ public final class ClusterProcesses implements AfterEachCallback {
     private final int count;
     private final boolean isOnHosts;
     private final Map<Integer, Process> processes = new HashMap<>();
+    private final Set<Integer> deadIds = new HashSet<>();
     private Hosts hosts;
+    private String sharedHost = "127.0.0.1";
     private Path directory;
     private int basePort;
     private List<String> settings = List.of();
@@ -103,6 +107,11 @@ public final class ClusterProcesses implements AfterEachCallback {
         return IntStream.range(firstId, firstId + count).boxed().toList();
     }
 
+    /** Those that were not {@linkplain #killForGood killed for good}, whether they run or not. */
+    public List<Integer> remainingIds() {
+        return ids().stream().filter(id -> !deadIds.contains(id)).toList();
+    }
+
     /** The hosts that the brokers run on; fails where they run on loopback. */
     public Hosts hosts() {
         if (hosts == null) {
@@ -125,7 +134,7 @@ public final class ClusterProcesses implements AfterEachCallback {
     }
 
     private String host(int id) {
-        return isOnHosts ? hosts.address(id) : "127.0.0.1";
+        return isOnHosts ? hosts.address(id) : sharedHost;
     }
 
     public int grpcPort(int id) {
@@ -151,6 +160,12 @@ public final class ClusterProcesses implements AfterEachCallback {
     /** Counts the brokers from this number on, not from 1. */
     public ClusterProcesses numberedFrom(int id) {
         firstId = id;
+        return this;
+    }
+
+    /** Has brokers without hosts of their own listen at this address of the machine, and not on loopback. */
+    public ClusterProcesses listeningAt(String address) {
+        sharedHost = address;
         return this;
     }
 
@@ -236,6 +251,12 @@ public final class ClusterProcesses implements AfterEachCallback {
     public void kill(Collection<Integer> ids) {
         ids.forEach(id -> processes.get(id).destroyForcibly());
         ids.forEach(id -> awaitEnd(id, Duration.ofSeconds(20)));
+    }
+
+    /** Kills a broker that will not be started again. */
+    public void killForGood(int id) {
+        kill(List.of(id));
+        deadIds.add(id);
     }
 
     /** Tells processes to stop (SIGTERM), and returns once they have. */

@@ -65,6 +65,15 @@ public final class Prometheus implements AutoCloseable {
         }
     }
 
+    /** The value of a metric's first line on a page of {@code /metrics}. */
+    public static double value(String page, String name) {
+        return page.lines()
+                .filter(line -> line.startsWith(name))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

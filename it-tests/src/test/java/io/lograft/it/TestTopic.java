@@ -14,9 +14,14 @@ public final class TestTopic {
 
     /** Makes the topic, six partitions on three brokers each, whose acknowledged records are on their disks. */
     public static void create(Lograft cluster) {
+        create(cluster, NAME);
+    }
+
+    /** The same under another name, for one of several loads in a cluster. */
+    public static void create(Lograft cluster, String name) {
         ReplicatedTopics.create(
                 cluster.admin(),
-                NewTopic.of(NAME)
+                NewTopic.of(name)
                         .withPartitions(PARTITIONS)
                         .withReplication(3)
                         .withConfig("min.insync.replicas", "2")

@@ -10,6 +10,7 @@ import io.lograft.it.TestTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntPredicate;
 
 /** Begins a fault, and takes it back. One at a time, for one thread. */
 final class Faults {
@@ -45,7 +46,7 @@ final class Faults {
         int victim = victim(kind);
         switch (kind) {
             case KILL, KILL_CONTROLLER -> brokers.kill(List.of(victim));
-            case KILL_ALL -> brokers.kill(brokers.ids());
+            case KILL_ALL -> brokers.kill(brokers.remainingIds());
             case RESTART_LOOP -> killWhileStarting(victim);
             case STOP -> brokers.stop(List.of(victim));
             case WIPE -> {
@@ -74,7 +75,7 @@ final class Faults {
     void end(FaultKind kind, int victim) {
         switch (kind) {
             case KILL, KILL_CONTROLLER, STOP, WIPE, RESTART_LOOP -> brokers.launch(List.of(victim));
-            case KILL_ALL -> brokers.launch(brokers.ids());
+            case KILL_ALL -> brokers.launch(brokers.remainingIds());
             case PAUSE_LEADER, PAUSE_CONTROLLER, BLINK -> brokers.resume(victim);
             default -> brokers.hosts().healAll();
         }
@@ -82,7 +83,7 @@ final class Faults {
 
     private int victim(FaultKind kind) {
         return switch (kind) {
-            case KILL, RESTART_LOOP, STOP, BLINK, RESET, LOSS, SLOW -> anyOf(brokers.ids());
+            case KILL, RESTART_LOOP, STOP, BLINK, RESET, LOSS, SLOW -> anyOf(brokers.remainingIds());
             case KILL_ALL -> 0;
             case KILL_CONTROLLER, PAUSE_CONTROLLER, CONTROLLER_CUT -> controller();
             case WIPE, PAUSE_LEADER, UNPLUG, MINORITY, DEAF, MUTE, NO_FOLLOWERS -> leader(-1);
@@ -106,7 +107,7 @@ final class Faults {
     }
 
     private List<Integer> others(int broker) {
-        return brokers.ids().stream().filter(id -> id != broker).toList();
+        return brokers.remainingIds().stream().filter(id -> id != broker).toList();
     }
 
     private int anyOf(List<Integer> ids) {
@@ -119,7 +120,7 @@ final class Faults {
         Eventually.holds(ANSWER_MAX, "some partition has a leader", () -> {
             List<Integer> leaders = TestTopic.describe(cluster).partitions().stream()
                     .map(TopicDescription.Partition::leader)
-                    .filter(leader -> leader > 0)
+                    .filter(brokers.remainingIds()::contains)
                     .sorted()
                     .distinct()
                     .toList();
@@ -153,23 +154,39 @@ final class Faults {
      * yet, so that two answers in a row have to be good.
      */
     static void awaitHealth(Lograft cluster, Duration timeout) {
+        awaitHealth(cluster, _ -> true, timeout);
+    }
+
+    /** The same for the brokers that remain. The replicas of the others need not have been replaced yet. */
+    static void awaitHealth(Lograft cluster, IntPredicate remains, Duration timeout) {
         int[] goodInARow = {0};
         Eventually.holds(
                 timeout, () -> "the cluster is whole: " + cluster.admin().describeCluster(), () -> {
-                    goodInARow[0] = isWhole(cluster) ? goodInARow[0] + 1 : 0;
+                    goodInARow[0] = isWhole(cluster, remains) ? goodInARow[0] + 1 : 0;
                     return goodInARow[0] >= 2;
                 });
     }
 
-    private static boolean isWhole(Lograft cluster) {
+    private static boolean isWhole(Lograft cluster, IntPredicate remains) {
         try {
             ClusterDescription now = cluster.admin().describeCluster();
             return now.controllerId() > 0
                     && now.offlinePartitions() == 0
-                    && now.underReplicatedPartitions() == 0
-                    && now.brokers().stream().noneMatch(ClusterDescription.Broker::isFenced);
+                    && now.brokers().stream().allMatch(broker -> broker.isFenced() != remains.test(broker.id()))
+                    && (now.underReplicatedPartitions() == 0 || lacksOnlyTheDead(cluster, now, remains));
         } catch (LograftException notNow) {
             return false;
         }
+    }
+
+    private static boolean lacksOnlyTheDead(Lograft cluster, ClusterDescription now, IntPredicate remains) {
+        boolean hasDeadReplicas =
+                now.brokers().stream().anyMatch(broker -> !remains.test(broker.id()) && broker.replicaCount() > 0);
+        return hasDeadReplicas
+                && cluster.admin().describeTopics(List.of()).stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(partition -> partition.replicas().stream()
+                                .filter(remains::test)
+                                .allMatch(partition.isr()::contains));
     }
 }

@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -117,11 +116,7 @@ class HealingTest {
         Eventually.holds(
                 WAIT,
                 () -> "every partition is whole: " + admin.balance().status(),
-                () -> admin.describeTopics(List.of()).stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .allMatch(partition -> partition.isr().size() == 3
-                                && partition.replicas().size() == 3
-                                && Collections.disjoint(partition.replicas(), dead)));
+                () -> DeadBroker.isWholeWithout(dead, admin));
         assertThat(admin.describeTopics(List.of()))
                 .extracting(TopicDescription::name)
                 .contains("__consumer_offsets", "__transaction_state", "__share_group_state");

@@ -7,8 +7,11 @@ import io.lograft.it.ClusterProcesses;
 import io.lograft.it.ReplicaFiles;
 import io.lograft.it.TestTopic;
 import io.lograft.it.hosts.Hosts;
+import io.lograft.it.transactions.ClientLibraries;
 import io.lograft.it.transactions.TransactionLoad;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TransactionSoakTest {
     private static final int BROKERS = Integer.getInteger("soak.brokers", 3);
     private static final int COMMITS_PER_MINUTE_MIN = 10;
+    private static final Duration PAUSE_MAX = Duration.ofMillis(300);
 
     @RegisterExtension
     final ClusterProcesses brokers =
@@ -49,8 +53,9 @@ class TransactionSoakTest {
         ReplicaFiles files;
         String summary;
         try (Lograft cluster = Lograft.connect(brokers.bootstrap());
-                TransactionLoad load = new TransactionLoad(cluster, brokers, soak.reports())) {
-            load.start(seed);
+                TransactionLoad load = new TransactionLoad(
+                        cluster, Map.of("bootstrap.servers", brokers.kafkaBootstrap()), soak.reports())) {
+            load.start(seed, ClientLibraries.available(brokers), PAUSE_MAX);
             load.awaitCommits(HEALING_MAX);
             String faults = soak.suffer(cluster, seed, load::note, () -> {
                 load.awaitCommits(HEALING_MAX);

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * {@link #start}, the faults, {@link #finish}, {@link #close}. The methods are for one thread.
  */
 public final class KafkaLoad implements AutoCloseable {
-    private static final String TOPIC = "kafka-load";
+    public static final String TOPIC = "kafka-load";
+
     private static final int PARTITIONS = 6;
     private static final int PRODUCERS = 2;
     private static final int READERS = 2;
@@ -37,14 +38,16 @@ public final class KafkaLoad implements AutoCloseable {
     private static final int TIMEOUT_MS = 600_000;
 
     private final Lograft cluster;
+    private final int recordsPerSecond;
     private final Ledger ledger = new Ledger(PARTITIONS);
     private final List<Thread> writers = new ArrayList<>();
     private final List<KafkaReader> readers = new ArrayList<>();
     private final AtomicReference<Throwable> broken = new AtomicReference<>();
     private volatile boolean isEnding;
 
-    private KafkaLoad(Lograft cluster) {
+    private KafkaLoad(Lograft cluster, int recordsPerSecond) {
         this.cluster = cluster;
+        this.recordsPerSecond = recordsPerSecond;
     }
 
     /** Creates the topic, and starts to write and to read. */
@@ -54,11 +57,16 @@ public final class KafkaLoad implements AutoCloseable {
 
     /** The same with these settings of all its clients. */
     public static KafkaLoad start(Lograft cluster, Map<String, Object> settings) {
+        return start(cluster, settings, RECORDS_PER_SECOND);
+    }
+
+    /** The same at this rate of all producers together. */
+    public static KafkaLoad start(Lograft cluster, Map<String, Object> settings, int recordsPerSecond) {
         ReplicatedTopics.create(
                 cluster.admin(), NewTopic.of(TOPIC).withPartitions(PARTITIONS).withReplication(3));
         // Each attempt that a fault makes fail would be a warning.
         ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.ERROR);
-        KafkaLoad load = new KafkaLoad(cluster);
+        KafkaLoad load = new KafkaLoad(cluster, recordsPerSecond);
         for (int lane = 0; lane < PRODUCERS; lane++) {
             int first = lane;
             load.writers.add(new Thread(() -> load.write(settings, first), "kafka-load-" + lane));
@@ -85,7 +93,7 @@ public final class KafkaLoad implements AutoCloseable {
             long startedNs = System.nanoTime();
             for (int number = first; !isEnding; number += PRODUCERS) {
                 send(producer, number);
-                long dueNs = startedNs + number * 1_000_000_000L / RECORDS_PER_SECOND;
+                long dueNs = startedNs + number * 1_000_000_000L / recordsPerSecond;
                 LockSupport.parkNanos(dueNs - System.nanoTime());
             }
         } catch (RuntimeException | Error e) {

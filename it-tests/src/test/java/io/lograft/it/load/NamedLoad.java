@@ -49,20 +49,27 @@ public final class NamedLoad implements AutoCloseable {
     private static final Duration READING_MAX = Duration.ofMinutes(2);
 
     private final Lograft cluster;
+    private final int recordsPerSecond;
     private final List<Application> applications = new ArrayList<>();
     private final GroupRuns group;
     private final AtomicReference<Throwable> broken = new AtomicReference<>();
     private volatile boolean isEnding;
     private volatile boolean isClosed;
 
-    private NamedLoad(Lograft cluster, long seed) {
+    private NamedLoad(Lograft cluster, long seed, int recordsPerSecond) {
         this.cluster = cluster;
+        this.recordsPerSecond = recordsPerSecond;
         this.group = GroupRuns.start(cluster, Pattern.compile("named.*"), seed);
     }
 
     /** Makes the topic and starts to write. */
     public static NamedLoad start(Lograft cluster, long seed) {
-        NamedLoad load = new NamedLoad(cluster, seed);
+        return start(cluster, seed, RECORDS_PER_SECOND);
+    }
+
+    /** The same at this rate of each application. With an even seed, the broker assigns the group's partitions. */
+    public static NamedLoad start(Lograft cluster, long seed, int recordsPerSecond) {
+        NamedLoad load = new NamedLoad(cluster, seed, recordsPerSecond);
         load.create(topicOf("named", 1));
         for (int i = 0; i < APPLICATIONS; i++) {
             load.applications.add(load.new Application("named-" + i, new Random(seed + i)));
@@ -196,7 +203,7 @@ public final class NamedLoad implements AutoCloseable {
                     });
                     if (next > reached) {
                         reached = next;
-                        LockSupport.parkNanos(1_000_000_000L / RECORDS_PER_SECOND);
+                        LockSupport.parkNanos(1_000_000_000L / recordsPerSecond);
                     }
                 }
                 if (random.nextBoolean()) {

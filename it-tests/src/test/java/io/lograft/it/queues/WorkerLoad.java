@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +58,8 @@ public final class WorkerLoad implements AutoCloseable {
     private static final int PRODUCE_TIMEOUT_MS = 600_000;
 
     private final Lograft cluster;
-    private final String kafkaAddress;
+    private final Map<String, Object> kafkaSettings;
+    private final String topic;
     private final Path journal;
     private final JobBoard board = new JobBoard();
     private final Map<String, Thread> workers = new LinkedHashMap<>();
@@ -68,8 +70,14 @@ public final class WorkerLoad implements AutoCloseable {
 
     /** All turns are written to {@code journal} in the end. */
     public WorkerLoad(Lograft cluster, String kafkaAddress, Path journal) {
+        this(cluster, Map.of("bootstrap.servers", kafkaAddress), TestTopic.NAME, journal);
+    }
+
+    /** The same with these settings of all Kafka's clients, and with the jobs in this topic. */
+    public WorkerLoad(Lograft cluster, Map<String, Object> kafkaSettings, String topic, Path journal) {
         this.cluster = cluster;
-        this.kafkaAddress = kafkaAddress;
+        this.kafkaSettings = kafkaSettings;
+        this.topic = topic;
         this.journal = journal;
     }
 
@@ -77,15 +85,15 @@ public final class WorkerLoad implements AutoCloseable {
     public void start(long seed, int jobsPerSecond) {
         // Each attempt that a fault makes fail would be a warning.
         ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.ERROR);
-        TestTopic.create(cluster);
+        TestTopic.create(cluster, topic);
         cluster.queues()
-                .create(NewQueue.of(QUEUE, TestTopic.NAME)
+                .create(NewQueue.of(QUEUE, topic)
                         .withKeyOrder()
                         .withAttempts(ATTEMPTS)
                         .withBackoff(BACKOFF, Duration.ofSeconds(1))
                         .withDeadLetterTopic(DEAD_LETTERS)
                         .withSetting(QueueKeys.LEASE, Long.toString(JobBoard.LEASE.toMillis())));
-        WorkerShifts shifts = new WorkerShifts(cluster, kafkaAddress, board);
+        WorkerShifts shifts = new WorkerShifts(cluster, kafkaSettings, topic, board);
         hire("sdk-process", seed + 1, shifts::process);
         hire("sdk-receive", seed + 2, shifts::receive);
         hire("kafka-1", seed + 3, shifts::pollWithKafka);
@@ -113,11 +121,10 @@ public final class WorkerLoad implements AutoCloseable {
     }
 
     private void write(Random random, int jobsPerSecond) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers", kafkaAddress,
-                "delivery.timeout.ms", PRODUCE_TIMEOUT_MS,
-                "max.block.ms", PRODUCE_TIMEOUT_MS,
-                "linger.ms", 200);
+        Map<String, Object> settings = new HashMap<>(kafkaSettings);
+        settings.put("delivery.timeout.ms", PRODUCE_TIMEOUT_MS);
+        settings.put("max.block.ms", PRODUCE_TIMEOUT_MS);
+        settings.put("linger.ms", 200);
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int number = 0; isWriting; number++) {
@@ -130,7 +137,7 @@ public final class WorkerLoad implements AutoCloseable {
     }
 
     private void send(KafkaProducer<String, String> producer, Job job) {
-        ProducerRecord<String, String> record = new ProducerRecord<>(TestTopic.NAME, job.key(), JobBoard.valueOf(job));
+        ProducerRecord<String, String> record = new ProducerRecord<>(topic, job.key(), JobBoard.valueOf(job));
         if (job.dueMs() != 0) {
             record.headers()
                     .add("lograft-deliver-at", Long.toString(job.dueMs()).getBytes(StandardCharsets.UTF_8));
@@ -200,10 +207,10 @@ public final class WorkerLoad implements AutoCloseable {
 
     private List<Job> deadLetters() {
         List<Job> letters = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", kafkaAddress, "auto.offset.reset", "earliest"),
-                new StringDeserializer(),
-                new StringDeserializer())) {
+        Map<String, Object> settings = new HashMap<>(kafkaSettings);
+        settings.put("auto.offset.reset", "earliest");
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(consumer.partitionsFor(DEAD_LETTERS).stream()
                     .map(partition -> new TopicPartition(DEAD_LETTERS, partition.partition()))
                     .toList());

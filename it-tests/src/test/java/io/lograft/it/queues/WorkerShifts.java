@@ -4,7 +4,6 @@ import io.lograft.client.Lograft;
 import io.lograft.client.queue.Delivery;
 import io.lograft.client.queue.QueueConsumer;
 import io.lograft.it.Eventually;
-import io.lograft.it.TestTopic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +21,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * The three ways to work at a queue. Each method is one shift: it joins, works while the shift lasts, and leaves. Those
  * that poll leave with records in their hands.
  */
-record WorkerShifts(Lograft cluster, String kafkaAddress, JobBoard board) {
+record WorkerShifts(Lograft cluster, Map<String, Object> kafkaSettings, String topic, JobBoard board) {
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(10);
     private static final Duration JOINING_MAX = Duration.ofMinutes(5);
@@ -52,7 +51,7 @@ record WorkerShifts(Lograft cluster, String kafkaAddress, JobBoard board) {
     private QueueConsumer subscribe() {
         QueueConsumer[] joined = new QueueConsumer[1];
         Eventually.holds(JOINING_MAX, "a worker of the SDK joins", () -> {
-            joined[0] = cluster.queue(WorkerLoad.QUEUE).subscribe(TestTopic.NAME);
+            joined[0] = cluster.queue(WorkerLoad.QUEUE).subscribe(topic);
             return true;
         });
         return joined[0];
@@ -72,18 +71,13 @@ record WorkerShifts(Lograft cluster, String kafkaAddress, JobBoard board) {
     }
 
     void pollWithKafka(String worker, BooleanSupplier lasts) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                kafkaAddress,
-                "group.id",
-                WorkerLoad.QUEUE,
-                "client.id",
-                worker,
-                "share.acknowledgement.mode",
-                "explicit");
+        Map<String, Object> settings = new HashMap<>(kafkaSettings);
+        settings.put("group.id", WorkerLoad.QUEUE);
+        settings.put("client.id", worker);
+        settings.put("share.acknowledgement.mode", "explicit");
         try (KafkaShareConsumer<String, String> consumer =
                 new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of(TestTopic.NAME));
+            consumer.subscribe(List.of(topic));
             for (var got = consumer.poll(POLL); lasts.getAsBoolean(); got = consumer.poll(POLL)) {
                 Map<Integer, List<Runnable>> confirms = new HashMap<>();
                 for (ConsumerRecord<String, String> record : got) {

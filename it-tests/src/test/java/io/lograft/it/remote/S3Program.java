@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The servers with S3's interface that the tests run. Each listens on loopback only, and has its files in one directory. */
+/** The servers with S3's interface that the tests run. Each listens at one address, and has its files in one directory. */
 public enum S3Program {
     /** Maven brings it, by the module {@code it-tests/s3proxy}. */
     S3PROXY {
         @Override
-        List<String> prepare(Path home, int port) throws IOException {
+        List<String> prepare(Path home, String host, int port) throws IOException {
             Path jars = Shell.ROOT.resolve("target/s3proxy");
             if (!Files.isDirectory(jars)) {
                 throw new AssertionError(jars + " is missing; it is made by: mvn package -pl it-tests/s3proxy");
@@ -19,7 +19,7 @@ public enum S3Program {
             Path settings = Files.write(
                     home.resolve("s3proxy.conf"),
                     List.of(
-                            "s3proxy.endpoint=http://127.0.0.1:" + port,
+                            "s3proxy.endpoint=http://" + host + ":" + port,
                             "s3proxy.authorization=aws-v2-or-v4",
                             "s3proxy.identity=" + S3Server.ACCESS_KEY,
                             "s3proxy.credential=" + S3Server.SECRET_KEY,
@@ -42,7 +42,7 @@ public enum S3Program {
     /** Its program {@code weed} must be on the PATH, so its tests have the tag "seaweedfs". */
     SEAWEEDFS {
         @Override
-        List<String> prepare(Path home, int port) throws IOException {
+        List<String> prepare(Path home, String host, int port) throws IOException {
             Files.writeString(home.resolve("s3.json"), """
                     {"identities": [{"name": "tests", "credentials": [{"accessKey": "%s", "secretKey": "%s"}],
                                      "actions": ["Admin", "Read", "Write", "List"]}]}
@@ -51,8 +51,8 @@ public enum S3Program {
                     "weed",
                     "server",
                     "-dir=.",
-                    "-ip=127.0.0.1",
-                    "-ip.bind=127.0.0.1",
+                    "-ip=" + host,
+                    "-ip.bind=" + host,
                     "-master.telemetry=false",
                     "-master.volumeSizeLimitMB=256",
                     "-volume.max=30",
@@ -74,5 +74,5 @@ public enum S3Program {
     };
 
     /** Writes the configuration, and returns the command. The server may use ten ports from this one on. */
-    abstract List<String> prepare(Path home, int port) throws IOException;
+    abstract List<String> prepare(Path home, String host, int port) throws IOException;
 }

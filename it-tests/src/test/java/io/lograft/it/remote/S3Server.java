@@ -45,11 +45,18 @@ public final class S3Server implements AfterEachCallback {
 
     private final S3Program program;
     private Path home;
+    private String host = "127.0.0.1";
     private int port;
     private Process process;
 
     public S3Server(S3Program program) {
         this.program = program;
+    }
+
+    /** Has it listen at this address of the machine, which brokers on hosts of their own can reach. */
+    public S3Server listeningAt(String address) {
+        host = address;
+        return this;
     }
 
     /** Starts the server with its files in "s3" below this directory, and returns once the bucket can be written. */
@@ -81,7 +88,7 @@ public final class S3Server implements AfterEachCallback {
 
     public S3Access access() {
         return new S3Access(
-                Optional.of("http://127.0.0.1:" + port),
+                Optional.of("http://" + host + ":" + port),
                 Optional.empty(),
                 Optional.of("file:" + home.resolve("credentials")));
     }
@@ -114,7 +121,7 @@ public final class S3Server implements AfterEachCallback {
     }
 
     private void launch() throws IOException {
-        process = new ProcessBuilder(program.prepare(home, port))
+        process = new ProcessBuilder(program.prepare(home, host, port))
                 .directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectInput(new File("/dev/null"))

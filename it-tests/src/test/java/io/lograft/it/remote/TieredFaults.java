@@ -260,11 +260,6 @@ abstract class TieredFaults {
     }
 
     private double metric(int id, String name) throws IOException {
-        return Prometheus.get("http://" + brokers.httpAddress(id) + "/metrics")
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .findFirst()
-                .orElseThrow();
+        return Prometheus.value(Prometheus.get("http://" + brokers.httpAddress(id) + "/metrics"), name);
     }
 }

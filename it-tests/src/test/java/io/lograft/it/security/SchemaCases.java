@@ -3,18 +3,12 @@ package io.lograft.it.security;
 import static io.lograft.it.schema.RegistryCalls.labelled;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.client.tls.Pem;
 import io.lograft.it.Operator;
 import io.lograft.it.schema.RegistryCalls;
 import io.lograft.model.SchemaDefinition;
-import java.io.IOException;
 import java.net.http.HttpClient;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 
 /** The schema registry's port with TLS, passwords and tokens. */
@@ -30,7 +24,7 @@ abstract class SchemaCases {
                 .schemas()
                 .register("foreign-value", SchemaDefinition.of("AVRO", labelled("foreign")))
                 .id());
-        try (HttpClient https = trusting()) {
+        try (HttpClient https = new SecureUser(cluster.brokers, cluster.files.root()).https()) {
             String url = "https://" + cluster.brokers.registryAddress(2);
             RegistryCalls user = new RegistryCalls(https, url, Optional.of(SecureCluster.basic("schemer")));
             RegistryCalls byToken = new RegistryCalls(
@@ -56,18 +50,5 @@ abstract class SchemaCases {
             cluster.settle();
             assertThat(user.read("/schemas/ids/" + foreign).schema()).isEqualTo(labelled("foreign"));
         }
-    }
-
-    private HttpClient trusting() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        store.setCertificateEntry(
-                "authority",
-                Pem.certificates(cluster.files.root().resolve("ca.crt")).getFirst());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return HttpClient.newBuilder().sslContext(context).build();
     }
 }

@@ -16,18 +16,27 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 
-/** Kafka's Java client, in the version that is on the class path. Arguments: the brokers' addresses, and the group. */
+/**
+ * Kafka's Java client, in the version that is on the class path. Arguments: the brokers' addresses, and the group. Like
+ * the SDK, it signs in with the directory that {@code LOGRAFT_SECURITY} names, if any.
+ */
 final class CommandedKafkaClient extends CommandedClient {
     /** Shorter than most faults, so that requests are repeated while their first copies are still on the way. */
     private static final int REQUEST_TIMEOUT_MS = 3_000;
 
-    private final Map<String, Object> shared;
+    private final Map<String, Object> shared = new HashMap<>();
     private final KafkaConsumer<String, String> consumer;
     private KafkaProducer<String, String> producer;
 
-    private CommandedKafkaClient(String bootstrap, String group) {
-        shared = Map.of("bootstrap.servers", bootstrap, "request.timeout.ms", REQUEST_TIMEOUT_MS);
+    private CommandedKafkaClient(String bootstrap, String group) throws IOException {
+        String security = System.getenv().getOrDefault("LOGRAFT_SECURITY", "");
+        if (!security.isEmpty()) {
+            shared.putAll(Utils.propsToMap(Utils.loadProps(security + "/client.properties")));
+        }
+        shared.put("bootstrap.servers", bootstrap);
+        shared.put("request.timeout.ms", REQUEST_TIMEOUT_MS);
         Map<String, Object> settings = new HashMap<>(shared);
         settings.put("group.id", group);
         settings.put("isolation.level", "read_committed");

@@ -9,13 +9,12 @@ import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
-import io.lograft.it.ClusterProcesses;
 import io.lograft.it.Eventually;
 import io.lograft.it.ReplicatedTopics;
 import io.lograft.it.TestTopic;
 import io.lograft.it.transactions.Attempt.Result;
 import io.lograft.it.transactions.Attempt.Write;
-import io.lograft.it.transactions.TransactionWorker.Client;
+import io.lograft.it.transactions.ClientLibraries.Client;
 import io.lograft.it.transactions.TransactionWorker.Surroundings;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -45,7 +44,6 @@ public final class TransactionLoad implements AutoCloseable {
     private static final int ANOMALIES_SHOWN = 20;
 
     private final Lograft cluster;
-    private final ClusterProcesses brokers;
     private final Path directory;
     private final Admin kafkaAdmin;
     private final PrintStream journal;
@@ -54,18 +52,17 @@ public final class TransactionLoad implements AutoCloseable {
     private final List<CompletableFuture<Void>> tasks = new ArrayList<>();
 
     /** The clients' logs and the journal of all transactions go into {@code directory}. */
-    public TransactionLoad(Lograft cluster, ClusterProcesses brokers, Path directory) throws IOException {
+    public TransactionLoad(Lograft cluster, Map<String, Object> kafkaSettings, Path directory) throws IOException {
         // Each attempt that a fault makes fail would be a warning.
         ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.ERROR);
         this.cluster = cluster;
         this.journal = new PrintStream(directory.resolve("journal.txt").toFile(), UTF_8);
-        this.kafkaAdmin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()));
-        this.brokers = brokers;
+        this.kafkaAdmin = Admin.create(kafkaSettings);
         this.directory = directory;
     }
 
-    /** Creates the topics, and starts the clients. */
-    public void start(long seed) throws IOException, InterruptedException {
+    /** Creates the topics, and starts the clients. Each pauses for up to {@code pauseMax} after every second transaction. */
+    public void start(long seed, List<Client> clients, Duration pauseMax) {
         TestTopic.create(cluster);
         ReplicatedTopics.create(
                 cluster.admin(),
@@ -77,8 +74,8 @@ public final class TransactionLoad implements AutoCloseable {
                         .withConfig("min.cleanable.dirty.ratio", "0.1")
                         // Markers are removed within the time of a fault.
                         .withConfig("delete.retention.ms", "3000"));
-        Surroundings surroundings = new Surroundings(recorder, this::fence, journal, directory);
-        for (Client client : ClientLibraries.available(brokers)) {
+        Surroundings surroundings = new Surroundings(recorder, this::fence, journal, directory, pauseMax);
+        for (Client client : clients) {
             TransactionWorker worker = new TransactionWorker(client, surroundings, seed);
             workers.add(worker);
             launch(worker, worker::run);

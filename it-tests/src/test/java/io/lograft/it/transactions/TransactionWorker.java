@@ -3,6 +3,7 @@ package io.lograft.it.transactions;
 import io.lograft.it.Eventually;
 import io.lograft.it.transactions.Attempt.Result;
 import io.lograft.it.transactions.Attempt.Write;
+import io.lograft.it.transactions.ClientLibraries.Client;
 import io.lograft.it.transactions.ClientProcess.Answer;
 import io.lograft.it.transactions.History.FetchedOffsets;
 import io.lograft.it.transactions.TransactionPlan.Ending;
@@ -27,19 +28,21 @@ import java.util.function.Predicate;
 final class TransactionWorker implements AutoCloseable {
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
     private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
-    private static final Duration PAUSE_MAX = Duration.ofMillis(300);
     private static final Duration KILL_DELAY_MAX = Duration.ofMillis(20);
-
-    /** A client library, and the command that runs it as a {@link CommandedClient}. */
-    record Client(int index, String name, List<String> command) {}
 
     /**
      * What all workers share.
      *
      * @param fence takes over a transactional id, and says whether that surely succeeded
      * @param journal gets a line for each transaction and each error
+     * @param pauseMax between two transactions of a worker
      */
-    record Surroundings(HistoryRecorder recorder, Predicate<String> fence, PrintStream journal, Path directory) {}
+    record Surroundings(
+            HistoryRecorder recorder,
+            Predicate<String> fence,
+            PrintStream journal,
+            Path directory,
+            Duration pauseMax) {}
 
     private final Client client;
     private final Surroundings surroundings;
@@ -77,7 +80,7 @@ final class TransactionWorker implements AutoCloseable {
             }
             // Half of the transactions follow at once, and so meet the markers of the one before.
             if (random.nextBoolean() || needsProducer) {
-                LockSupport.parkNanos(random.nextLong(PAUSE_MAX.toNanos()));
+                LockSupport.parkNanos(random.nextLong(surroundings.pauseMax().toNanos()));
             }
         }
     }
