@@ -104,6 +104,10 @@ public final class ConfigDescriptions implements RequestHandler {
         }
         for (Layered layered :
                 name.isEmpty() ? sources.allBrokersLayers(cluster.image()) : sources.brokerLayers(cluster.image())) {
+            // Kafka leaves out a throttle that is not set, and tools parse any that they find as a number.
+            if (layered.layers().isEmpty() && !layered.setting().isInFile()) {
+                continue;
+            }
             DescribeConfigsResourceResult config =
                     config(layered).setReadOnly(!layered.setting().changesAtRunTime());
             result.configs().add(config);

@@ -10,6 +10,7 @@ import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
@@ -91,6 +92,16 @@ final class ConfigHandlersTest {
         assertThat(alter(GROUP, "billing", SET, "consumer.session.timeout.ms", "9000"))
                 .isEqualTo(Errors.NONE);
         assertThat(alter((byte) 7, "metrics", SET, "interval.ms", "9000")).isEqualTo(Errors.INVALID_REQUEST);
+    }
+
+    @Test
+    void aThrottleThatIsNotSetIsNotShown() {
+        assertThat(alter(BROKER, "1", SET, "leader.replication.throttled.rate", "5000"))
+                .isEqualTo(Errors.NONE);
+
+        assertThat(describe(BROKER, "1"))
+                .containsKeys("leader.replication.throttled.rate", "broker.rack")
+                .doesNotContainKey("follower.replication.throttled.rate");
     }
 
     /** Which Kafka's tool does before and after each move with a limit. */
@@ -218,7 +229,10 @@ final class ConfigHandlersTest {
                 .isEqualTo("LogAppendTime of 2, CreateTime of 5");
         Map<String, DescribeConfigsResourceResult> all = describe(BROKER, "1");
         assertThat(all.keySet())
-                .containsAll(SettingTable.ofBrokers().keySet())
+                .containsAll(SettingTable.ofBrokers().values().stream()
+                        .filter(Setting::isInFile)
+                        .map(Setting::key)
+                        .toList())
                 .contains("node.id", "log.dirs", "listeners");
         assertThat(all.values())
                 .allSatisfy(config -> assertThat(config.documentation()).endsWith("."));
