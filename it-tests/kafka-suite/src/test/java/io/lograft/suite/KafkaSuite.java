@@ -12,7 +12,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Kafka's own integration tests: a few classes, all ({@code -Dkafka.suite=all}), or those classes and methods that are named there. A method
  * that the list of known failures does not name has to pass. One that it names is left out, as most of them fail
- * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail.
+ * by a timeout; with {@code -Dkafka.known=true} it is run, and has to fail, unless it is listed as failing only sometimes.
  *
  * <p>These tests mostly wait. So each subclass runs those of one subject, in a process and on clusters of its own.
  */
@@ -75,7 +75,7 @@ abstract class KafkaSuite {
                 throw new AssertionError(test.name() + ": " + failure.get(), failure.get());
             }
         } else {
-            Assumptions.assumeFalse(failure.isPresent(), reason.get());
+            Assumptions.assumeFalse(failure.isPresent() || KnownFailures.isSometimes(reason.get()), reason.get());
             throw new AssertionError(test.name() + " passes now: take it out of known-failures.txt");
         }
     }

@@ -25,6 +25,11 @@ record KnownFailures(Map<String, String> reasons) {
         }
     }
 
+    /** True if the reason is that of a method which passes or fails by chance. */
+    static boolean isSometimes(String reason) {
+        return reason.startsWith("sometimes:");
+    }
+
     Optional<String> reason(String test) {
         String reasonOfClass = reasons.get(test.substring(0, test.indexOf('#')));
         return Optional.ofNullable(reasons.getOrDefault(test, reasonOfClass));

@@ -30,6 +30,8 @@ import org.apache.kafka.common.utils.Utils;
 final class RunningCluster {
     private static final int RUNNING_MAX = 2;
     private static final Duration CLEAN_MAX = Duration.ofSeconds(60);
+    private static final Set<ConfigEntry.ConfigSource> SET_BY_TESTS =
+            Set.of(ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG, ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG);
     private static final Map<ClusterShape, RunningCluster> RUNNING = new LinkedHashMap<>();
 
     static {
@@ -126,7 +128,7 @@ final class RunningCluster {
                     .map(GroupListing::groupId)
                     .toList();
             admin.deleteConsumerGroups(groups).all().get();
-            clearGroupSettings();
+            clearSettings();
             if (security.isPresent()) {
                 admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
             }
@@ -134,22 +136,24 @@ final class RunningCluster {
         });
     }
 
-    /** They outlast their groups, and the tests use the same few names. */
-    private void clearGroupSettings() throws ExecutionException, InterruptedException {
+    /** The settings of a group outlast it, and the tests use the same few names. Those of brokers include throttles. */
+    private void clearSettings() throws ExecutionException, InterruptedException {
+        List<ConfigResource> owners = new ArrayList<>(
+                admin.listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
+                        .all()
+                        .get());
+        brokers.ids().forEach(id -> owners.add(new ConfigResource(ConfigResource.Type.BROKER, id.toString())));
         Map<ConfigResource, Collection<AlterConfigOp>> removals = new LinkedHashMap<>();
-        Collection<ConfigResource> groups = admin.listConfigResources(
-                        Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
-                .all()
-                .get();
-        admin.describeConfigs(groups)
+        admin.describeConfigs(owners)
                 .all()
                 .get()
-                .forEach((group, settings) -> removals.put(
-                        group,
+                .forEach((owner, settings) -> removals.put(
+                        owner,
                         settings.entries().stream()
-                                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG)
+                                .filter(entry -> SET_BY_TESTS.contains(entry.source()))
                                 .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.DELETE))
                                 .toList()));
+        removals.values().removeIf(Collection::isEmpty);
         admin.incrementalAlterConfigs(removals).all().get();
     }
 
