@@ -9,7 +9,8 @@ import java.util.Optional;
  * Compares the two indexes of a segment with its batches, which pass by in order: each entry of the offset index has to
  * be the last offset and the position of a batch, each entry of the time index the greatest timestamp up to a batch
  * that has it. In a closed segment the time index has to be complete: at each entry of the offset index, and at the
- * end, its last entry is the greatest timestamp so far. For one segment.
+ * end, its last entry is the greatest timestamp so far. Both indexes may be empty, though, because the broker then
+ * reads all batches of the segment when it opens it. For one segment.
  */
 final class IndexChecks implements Closeable {
     private static final long NONE = Long.MIN_VALUE;
@@ -159,7 +160,8 @@ final class IndexChecks implements Closeable {
             beyond(times.get(), base + times.get().value(), isTorn);
             nextTimeEntry();
         }
-        if (isClosed && batches > 0 && times.isPresent() && !isTorn) {
+        boolean hasEntries = lastRelativeOffset >= 0 || lastTimestampMs != NONE;
+        if (isClosed && batches > 0 && times.isPresent() && hasEntries && !isTorn) {
             checkComplete(lastOffset);
         }
     }

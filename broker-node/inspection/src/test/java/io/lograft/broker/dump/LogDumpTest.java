@@ -174,6 +174,19 @@ final class LogDumpTest {
         assertThat(result.kind("notice")).anyMatch(line -> line.contains("vanished"));
     }
 
+    /** The broker leaves a small segment so when it opens it after a compaction. */
+    @Test
+    void aSegmentWithoutOffsetEntriesNeedsNoTimeEntry() throws IOException {
+        SampleDirectory.write(root);
+        File segment = files(".log").getFirst();
+
+        Files.write(files(".timeindex").getFirst().toPath(), new byte[0]);
+        assertThat(Dumps.verify(segment).kind("problem")).anyMatch(line -> line.contains("the last entry is missing"));
+
+        Files.write(files(".index").getFirst().toPath(), new byte[0]);
+        assertThat(Dumps.verify(segment).kind("problem")).isEmpty();
+    }
+
     @Test
     void gapsAreLegalWhereTheLogIsCompacted() throws IOException {
         SampleDirectory.write(root);
