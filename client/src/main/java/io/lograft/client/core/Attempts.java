@@ -13,6 +13,10 @@ public final class Attempts<R> {
     private final long deadlineMs;
     private final Port<R> port;
     private int count;
+    private long attemptStartMs;
+
+    /** How long the failed attempts took, without the pauses. */
+    private long waitedMs;
 
     /** The time, and the receiver of the call's outcome. */
     public interface Port<R> {
@@ -34,6 +38,7 @@ public final class Attempts<R> {
     /** Makes an attempt now. */
     public void next() {
         count++;
+        attemptStartMs = port.nowMs();
         route.attempt(this);
     }
 
@@ -51,9 +56,12 @@ public final class Attempts<R> {
         return Math.max(1, deadlineMs - port.nowMs());
     }
 
-    /** The time for a request that is sent now. */
+    /**
+     * The time for a request that is sent now. The first attempts are short, to get past brokers that hang. Later ones
+     * get half of what was waited in vain, so that a cluster which is only slow can answer.
+     */
     public long timeoutMs() {
-        return Math.min(rule.attemptMsMax(), leftMs());
+        return Math.min(Math.max(rule.firstAttemptMs(), waitedMs / 2), leftMs());
     }
 
     public void succeed(R answer) {
@@ -67,6 +75,7 @@ public final class Attempts<R> {
 
     /** The same with a pause of the route's choice. */
     public void fail(Failure failure, long pauseMs) {
+        waitedMs += port.nowMs() - attemptStartMs;
         if (rule.repeatsAfter(failure) && port.nowMs() + pauseMs < deadlineMs) {
             port.schedule(this::next, pauseMs);
         } else {

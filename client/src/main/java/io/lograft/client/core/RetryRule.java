@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** How long one attempt of a call may take, and after which failures there is another. */
+/** How long the first attempt of a call may take, and after which failures there is another. */
 public enum RetryRule {
     /** A topic, partition or broker that one broker does not know is unknown to the others too. */
     ANY_BROKER(5_000, retriableBut(ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION, ErrorCode.UNKNOWN_BROKER)),
@@ -39,13 +39,13 @@ public enum RetryRule {
     /** The caller decides what follows a failure. */
     ONCE(Long.MAX_VALUE, code -> false);
 
-    private final long attemptMsMax;
+    private final long firstAttemptMs;
 
     @SuppressWarnings("ImmutableEnumChecker") // The predicates have no state.
     private final Predicate<ErrorCode> repeats;
 
-    RetryRule(long attemptMsMax, Predicate<ErrorCode> repeats) {
-        this.attemptMsMax = attemptMsMax;
+    RetryRule(long firstAttemptMs, Predicate<ErrorCode> repeats) {
+        this.firstAttemptMs = firstAttemptMs;
         this.repeats = repeats;
     }
 
@@ -53,13 +53,13 @@ public enum RetryRule {
         return code -> code.isRetriable() && !List.of(lasting).contains(code);
     }
 
-    long attemptMsMax() {
-        return attemptMsMax;
+    long firstAttemptMs() {
+        return firstAttemptMs;
     }
 
     /** True if an attempt is given up while the call still has time for another. */
     public boolean cutsAttemptsShort() {
-        return attemptMsMax != Long.MAX_VALUE;
+        return firstAttemptMs != Long.MAX_VALUE;
     }
 
     public boolean repeatsAfter(Failure failure) {

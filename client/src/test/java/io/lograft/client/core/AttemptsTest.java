@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ class AttemptsTest {
             startsMs.add(nowMs);
             timeoutsMs.add(attempts.timeoutMs());
             if (attempts.count() <= failures.length) {
+                nowMs += failures[attempts.count() - 1] == ErrorCode.REQUEST_TIMED_OUT ? attempts.timeoutMs() : 0;
                 attempts.fail(new Failure(failures[attempts.count() - 1], "no"));
             } else {
                 attempts.succeed("yes");
@@ -57,6 +59,25 @@ class AttemptsTest {
 
         assertThat(startsMs).containsExactly(0L, 20L, 60L, 140L);
         assertThat(outcomes).containsExactly("yes after repeats");
+    }
+
+    @Test
+    void attemptsGrowWhileNoneIsAnsweredInTime() {
+        ErrorCode late = ErrorCode.REQUEST_TIMED_OUT;
+        drive(RetryRule.ANY_BROKER, TIMEOUT_MS, late, late, late, late, late);
+
+        assertThat(timeoutsMs).containsExactly(5_000L, 5_000L, 5_000L, 7_500L, 11_250L, 16_875L);
+        assertThat(outcomes).containsExactly("yes after repeats");
+    }
+
+    @Test
+    void attemptsStayShortAfterQuickFailures() {
+        ErrorCode[] outage = new ErrorCode[40];
+        Arrays.fill(outage, ErrorCode.UNAVAILABLE);
+        drive(RetryRule.OFFSETS, TIMEOUT_MS, outage);
+
+        assertThat(nowMs).isGreaterThan(6_000);
+        assertThat(timeoutsMs).containsOnly(3_000L);
     }
 
     @Test
