@@ -186,6 +186,10 @@ final class ImportCommand implements Callable<Integer> {
                             + " --from-logs DIR");
         }
         topics.forEach(topic -> topic.notes().forEach(report::note));
+        topics.stream()
+                .flatMap(topic -> topic.source().partitions().values().stream())
+                .flatMap(partition -> partition.lateStartWarning().stream())
+                .forEach(report::note);
         if (!source.hasSettings()) {
             report.note("the settings of the topics are in none of the directories (a Kafka with ZooKeeper keeps them"
                     + " there, others in __cluster_metadata-0); they have the defaults of this cluster"

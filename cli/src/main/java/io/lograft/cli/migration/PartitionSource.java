@@ -43,6 +43,14 @@ record PartitionSource(LogSummary best, List<LogCopy> others) {
         return best.copy().firstOffset();
     }
 
+    /** For a partition of a Lograft whose older records may be in a bucket. */
+    Optional<String> lateStartWarning() {
+        return best.copy().isOfLograft() && firstOffset() > 0
+                ? Optional.of(best.copy().partition() + " begins at offset " + firstOffset()
+                        + ". Earlier records were deleted, or are only in remote storage, and are not imported")
+                : Optional.empty();
+    }
+
     long endOffset() {
         return best.endOffset();
     }

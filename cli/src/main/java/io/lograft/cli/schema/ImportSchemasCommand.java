@@ -51,6 +51,11 @@ final class ImportSchemasCommand extends ClusterVerb {
     private Path logDirectory;
 
     @Option(
+            names = "--incomplete",
+            description = "With --from-logs, import even if the newest schemas may be only in the journal.")
+    private boolean isIncomplete;
+
+    @Option(
             names = "--from-security",
             paramLabel = "DIR",
             description = "Its security directory. Each file is optional: ca.crt, user and password, token, tls.crt and"
@@ -74,9 +79,12 @@ final class ImportSchemasCommand extends ClusterVerb {
         if (logDirectory == null ? urls == null : urls != null || securityDirectory != null || isFollowing) {
             throw wrongUsage("give --from, or give --from-logs without --from-security and --follow");
         }
+        if (isIncomplete && logDirectory == null) {
+            throw wrongUsage("--incomplete needs --from-logs");
+        }
         SchemaAdmin schemas = cluster.admin().schemas();
         if (logDirectory != null) {
-            return shown(store(RegistryLogFiles.read(logDirectory), schemas));
+            return shown(store(RegistryLogFiles.read(logDirectory, isIncomplete), schemas));
         }
         ForeignRegistry source = new ForeignRegistry(registry());
         try {

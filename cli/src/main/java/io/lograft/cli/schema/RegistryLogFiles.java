@@ -19,13 +19,20 @@ final class RegistryLogFiles {
 
     private RegistryLogFiles() {}
 
-    static ForeignRegistry.Reading read(Path path) throws IOException {
+    /** Refuses a log that relies on a journal, unless {@code mayBeIncomplete}. */
+    static ForeignRegistry.Reading read(Path path, boolean mayBeIncomplete) throws IOException {
         try (KafkaLogDirectory directory = KafkaLogDirectory.open(path)) {
             LogCopy copy = directory.copies().stream()
                     .filter(found -> found.partition().equals(LOG))
                     .findFirst()
                     .orElseThrow(() -> new CliFailure(
                             "UNKNOWN_TOPIC", path + " has no folder " + LOG + "; look for it on the other brokers"));
+            if (copy.reliesOnJournal() && !mayBeIncomplete) {
+                throw new CliFailure(
+                        "STORAGE_ERROR",
+                        copy.journalWarning() + ". Nothing was imported. --incomplete imports the rest, but the ids"
+                                + " of missing schemas may then be given again");
+            }
             StoredRegistry registry = new StoredRegistry();
             try (LogCopyReader batches = LogCopyReader.of(copy, copy.logStart())) {
                 for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {

@@ -131,6 +131,20 @@ class ImportCommandTest {
     }
 
     @Test
+    void aPartitionOfALograftThatBeginsLateIsNamed() throws IOException {
+        Path partition = Files.createDirectory(kafka.resolve("tiered-0"));
+        Files.write(partition.resolve("00000000000000000050.log"), batch(50, "local"));
+        assertThat(run("--allow-deletion", "--dry-run")).as(() -> printed).isZero();
+        assertThat(printed).as("Kafka's files tell where a log starts").doesNotContain("remote storage");
+
+        for (Path each : List.of(partition, kafka.resolve("orders-0"))) {
+            Files.writeString(each.resolve("partition.metadata"), "version: 0\nflush_mode: commit\n");
+        }
+        assertThat(run("--allow-deletion", "--dry-run")).as(() -> printed).isZero();
+        assertThat(printed).contains("tiered-0 begins at offset 50").containsOnlyOnce("remote storage");
+    }
+
+    @Test
     void theRegistrysTopicIsLeftToItsOwnImport() throws IOException {
         Path partition = Files.createDirectory(kafka.resolve("__schemas-0"));
         Files.write(partition.resolve("00000000000000000000.log"), batch(0, "a schema"));

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
+import io.lograft.broker.log.journal.JournalId;
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.cli.Main;
 import io.lograft.client.fake.FakeCluster;
 import io.lograft.model.SchemaDefinition;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,6 +77,20 @@ class ImportSchemasCommandTest {
         assertThat(printed).contains("has no folder __schemas-0");
     }
 
+    @Test
+    void aLogThatReliesOnAJournalIsImportedOnlyOnRequest() throws IOException {
+        writeLog("__schemas-0");
+        Files.createFile(unclaimed.resolve("__schemas-0").resolve(new JournalMark(0, new JournalId(7), 1).fileName()));
+
+        assertThat(run()).isOne();
+        assertThat(printed).contains("only the journal has", "start and stop once", "--incomplete");
+        assertThat(imported).isEmpty();
+
+        assertThat(run("--incomplete")).as(() -> printed).isZero();
+        assertThat(printed).contains("only the journal has");
+        assertThat(imported).hasSize(1);
+    }
+
     private void writeLog(String partition) throws IOException {
         SchemaLogValue.Builder schema = SchemaLogValue.newBuilder();
         schema.getSchemaBuilder().setContent(WireSchemas.message(SCHEMA));
@@ -90,8 +107,11 @@ class ImportSchemasCommandTest {
         Files.write(Files.createDirectory(unclaimed.resolve(partition)).resolve("00000000000000000000.log"), bytes);
     }
 
-    private int run() {
-        String[] words = {"-b", cluster.bootstrap(), "schema", "import", "--from-logs", unclaimed.toString()};
+    private int run(String... options) {
+        String[] words = Stream.concat(
+                        Stream.of("-b", cluster.bootstrap(), "schema", "import", "--from-logs", unclaimed.toString()),
+                        Stream.of(options))
+                .toArray(String[]::new);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(bytes, true, UTF_8);
         int status = Main.run(words, Map.of(), stream, stream);

@@ -128,13 +128,15 @@ public final class KafkaLogDirectory implements AutoCloseable {
                     .toList();
         }
         long firstOffset = segments.isEmpty() ? 0 : LogCopy.baseOffset(segments.get(0));
+        Properties metadata = properties(directory.resolve("partition.metadata"));
         return new LogCopy(
                 directory,
                 partition,
-                properties(directory.resolve("partition.metadata")).getProperty("topic_id", ""),
+                metadata.getProperty("topic_id", ""),
                 segments,
                 starts.getOrDefault(partition, firstOffset),
                 lastEpoch(directory),
+                metadata.containsKey("flush_mode"),
                 reliesOnJournal);
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
  * @param segments the {@code .log} files, in the order of their offsets
  * @param logStart the first offset that is kept; the first segment may begin below, and with tiered storage above
  * @param lastEpoch epoch of the last leader, -1 where it is not known
+ * @param isOfLograft its files do not tell whether remote storage has records below {@code logStart}
  * @param reliesOnJournal the copy is of a Lograft that did not stop cleanly, so its segments may lack the newest records
  */
 public record LogCopy(
@@ -20,6 +21,7 @@ public record LogCopy(
         List<Path> segments,
         long logStart,
         int lastEpoch,
+        boolean isOfLograft,
         boolean reliesOnJournal) {
 
     public LogCopy {
