@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the reader's own values, so {@code DocumentedCommandsTest} only parses it.
  */
 @Tag("commands")
+@Timeout(value = 15, unit = TimeUnit.MINUTES) // A command in this JVM may never end, as "cluster top" without --once.
 class ManualCommandsTest {
     private static final String QUICKSTART = "docs/start/quickstart.md";
     private static final String SECURITY = "docs/operations/security.md";
