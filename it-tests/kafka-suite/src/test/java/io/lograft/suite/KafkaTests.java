@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.PlaintextConsumerFetchTest;
 import org.apache.kafka.common.test.api.ClusterTemplate;
 import org.apache.kafka.common.test.api.ClusterTest;
 import org.apache.kafka.common.test.api.ClusterTests;
+import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.tiered.storage.integration.TransactionsTest;
 import org.apache.kafka.tools.TopicCommandTest;
 import org.junit.platform.engine.DiscoverySelector;
@@ -97,6 +98,10 @@ final class KafkaTests {
 
     /** What went wrong within this time, or nothing where the method passed. */
     Optional<Throwable> run(Found test, Duration timeout) {
+        // Kafka's tools end the process after an error. Some tests set a procedure of their own, and then remove it.
+        Exit.setExitProcedure((status, message) -> {
+            throw new AssertionError("a tool has exited with status " + status);
+        });
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         launcher.execute(
                 request(List.of(selectUniqueId(test.uniqueId())))
