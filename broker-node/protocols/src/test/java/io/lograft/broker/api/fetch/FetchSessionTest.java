@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.broker.api.Failures;
 import io.lograft.broker.api.NothingElse;
-import io.lograft.broker.concurrent.Clock;
-import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ManualLoop;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.service.Leaderships;
@@ -32,8 +31,7 @@ final class FetchSessionTest {
     private final FuzzedBroker broker = new FuzzedBroker();
     private final SlowSource source = new SlowSource();
     private final List<FetchedPartition> received = new ArrayList<>();
-    private final SetClock clock = new SetClock();
-    private final EventLoop loop = EventLoop.withoutThread("session", clock, () -> {});
+    private final ManualLoop time = new ManualLoop();
     private final FetchSession session = new FetchSession(
             new FetchSession.Environment(
                     broker.reader(new OneRack(), source),
@@ -41,7 +39,7 @@ final class FetchSessionTest {
                     BrokerMetrics.NONE,
                     ReadBuffers.onHeap(),
                     new FetchBacklog(1 << 30)),
-            loop,
+            time.loop(),
             new ReadyClient());
 
     private int responseCount;
@@ -170,7 +168,7 @@ final class FetchSessionTest {
     }
 
     private void pass(long ms) {
-        clock.nowMs += ms;
+        time.pass(ms);
         settle();
     }
 
@@ -178,7 +176,7 @@ final class FetchSessionTest {
     private void settle() {
         for (int turn = 0; turn < 10; turn++) {
             broker.settle();
-            loop.runBatch();
+            time.loop().runBatch();
         }
     }
 
@@ -196,20 +194,6 @@ final class FetchSessionTest {
     private void send(FetchRequest.Builder request) {
         session.onNext(request.setCreditBytes(1 << 20).build());
         settle();
-    }
-
-    private static final class SetClock implements Clock {
-        private long nowMs;
-
-        @Override
-        public long nowMs() {
-            return nowMs;
-        }
-
-        @Override
-        public long wallMs() {
-            return nowMs;
-        }
     }
 
     private static final class OneRack implements Leaderships {
