@@ -123,7 +123,7 @@ public final class HostedReplicas implements ReplicaKeeper {
         }
         hosts.usable()
                 .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
-        hosts.usable().forEach(host -> host.replicas().dropDamaged(id -> !known.containsKey(id)));
+        hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(id -> !known.containsKey(id)));
     }
 
     /** True if the files of this name are those of a deleted topic that is restored under another name. */
@@ -151,7 +151,7 @@ public final class HostedReplicas implements ReplicaKeeper {
     }
 
     private void dropDamaged(PartitionId partition) {
-        hosts.usable().forEach(host -> host.replicas().dropDamaged(partition));
+        hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(partition));
     }
 
     /** Takes the failures that the replicas of a directory meet. Any thread. */

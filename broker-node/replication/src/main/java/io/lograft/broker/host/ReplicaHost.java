@@ -7,7 +7,6 @@ import io.lograft.broker.concurrent.LoopSweep;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.life.LifeEffect;
 import io.lograft.broker.host.life.ReplicaLife;
-import io.lograft.broker.log.DamagedLogs;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
@@ -35,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -103,15 +101,12 @@ public final class ReplicaHost {
     private final Map<EventLoop, LoopContext> contexts = new HashMap<>();
     private final Purger purger;
     private final FutureReplicas copies;
-    private final DamagedLogs damaged;
+    private final SetAsideLogs setAsideLogs;
     private final HostCheckpoints checkpoints;
     private final NewLogs newLogs;
     private final JournalDriver journal;
     /** Changed by the storage thread. */
     private final Map<PartitionId, PartitionRuntime> running = new ConcurrentHashMap<>();
-
-    /** The partitions that may have {@link DamagedLogs} here. */
-    private final Set<PartitionId> setAside = ConcurrentHashMap.newKeySet();
 
     // Owned by the storage thread.
     private final Map<TopicPartition, PartitionLog> recovered = new HashMap<>();
@@ -134,7 +129,7 @@ public final class ReplicaHost {
         purger = new Purger(directory.store(), setup.threads().workers("purge", 1));
         newLogs = new NewLogs(storage, setup.threads().helpers("new-log", NewLogs.THREADS));
         copies = new FutureReplicas(directory.store());
-        damaged = new DamagedLogs(directory.store());
+        setAsideLogs = new SetAsideLogs(directory, this::unlessClosed, purger, ports);
         checkpoints = new HostCheckpoints(directory, this::unlessClosed, ports, running);
         journal = new JournalDriver(setup.settings().journal(), ports);
         for (EventLoop loop : setup.loops().all()) {
@@ -154,7 +149,7 @@ public final class ReplicaHost {
                     directory.beginWriting();
                     journal.begin(directory);
                     copies.giveAwayUnfinished();
-                    setAside.addAll(damaged.list().values());
+                    setAsideLogs.find();
                     return FoundLogs.recover(directory, config, clock, round("opened"));
                 })
                 .thenCompose(Function.identity())
@@ -298,48 +293,23 @@ public final class ReplicaHost {
             awaitingRoom.clear();
         } else {
             // They could keep their successors from ever catching up. One with records has heard from a leader.
-            dropDamaged(id -> replica(id)
+            setAsideLogs.drop(id -> replica(id)
                     .filter(runtime -> runtime.log().logEndOffset() > 0)
                     .isPresent());
         }
     }
 
-    // ---- damaged logs
-
     /** Executes {@link LifeEffect.SetAside}. */
     CompletableFuture<Void> setAside(TopicPartition name, PartitionId id) {
-        setAside.add(id);
+        setAsideLogs.expect(id);
         return write(() -> {
             Optional.ofNullable(recovered.remove(name)).ifPresent(PartitionLog::abandon);
-            if (directory.store().exists(name.toString())) {
-                directory.setAside(name, id.topic());
-                LOG.warn("{}: the damaged files are set aside in {} until this replica is in sync", name, directory);
-            }
+            setAsideLogs.add(name, id.topic());
         });
     }
 
-    /** Deletes the damaged logs that are set aside for these partitions. */
-    void dropDamaged(Predicate<PartitionId> isUnwanted) {
-        setAside.stream().filter(isUnwanted).toList().forEach(this::dropDamaged);
-    }
-
-    void dropDamaged(PartitionId id) {
-        if (setAside.remove(id)) {
-            unlessClosed(() -> dropDamagedNow(id));
-        }
-    }
-
-    private void dropDamagedNow(PartitionId id) {
-        try {
-            damaged.giveAway(id);
-            purger.begin();
-        } catch (IOException failed) {
-            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
-                ports.failures().failed("a damaged log", failed);
-            } else {
-                LOG.warn("{} keeps a damaged log until the next start: {}", directory, DiskFault.inWords(failed));
-            }
-        }
+    SetAsideLogs setAsideLogs() {
+        return setAsideLogs;
     }
 
     // ---- moves between directories

@@ -1,16 +1,17 @@
 package io.lograft.broker.host;
 
+import io.lograft.broker.log.DamagedLogs;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
-import io.lograft.model.TopicId;
-import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,17 +30,27 @@ public final class UnclaimedLogs {
      */
     public static void keep(LogStorage storage, ClusterImage image, BrokerId self) throws IOException {
         String place = "unclaimed/" + image.index();
-        for (Map.Entry<TopicPartition, TopicId> log :
-                storage.directory().partitions().entrySet()) {
-            boolean isClaimed = image.partition(
-                            new PartitionId(log.getValue(), log.getKey().partition()))
+        for (Map.Entry<String, PartitionId> log : logsIn(storage.directory()).entrySet()) {
+            boolean isClaimed = image.partition(log.getValue())
                     .flatMap(partition -> partition.replica(self))
                     .filter(replica -> replica.directory().equals(storage.directoryId()))
                     .isPresent();
             if (!isClaimed) {
-                link(storage, log.getKey().toString(), place);
+                link(storage, log.getKey(), place);
             }
         }
+    }
+
+    /** By the names of their directories. A damaged log or a complete copy may be all that is left of a replica. */
+    private static Map<String, PartitionId> logsIn(LogDirectory directory) throws IOException {
+        Map<String, PartitionId> logs = new TreeMap<>(new DamagedLogs(directory.store()).list());
+        new FutureReplicas(directory.store())
+                .list()
+                .forEach((id, name) -> logs.put(FutureReplicas.directoryName(name, id.topic()), id));
+        directory
+                .partitions()
+                .forEach((name, topic) -> logs.put(name.toString(), new PartitionId(topic, name.partition())));
+        return logs;
     }
 
     private static void link(LogStorage storage, String name, String place) throws IOException {

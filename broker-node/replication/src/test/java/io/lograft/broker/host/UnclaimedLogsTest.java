@@ -17,18 +17,19 @@ import org.junit.jupiter.api.Test;
 /** What is kept of a log that restored metadata do not know. */
 final class UnclaimedLogsTest {
     private static final JournalMark MARK = new JournalMark(0, new JournalId(1), 1);
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final TopicId TOPIC = new TopicId(1, 1);
+    private static final String SEGMENT = "00000000000000000000.log";
 
     private final HostFixture.TestDisk disk = new HostFixture.TestDisk(1);
     private final FaultyFileStore files = disk.files;
+    private final ClusterImage image = ClusterImage.empty();
+    private final String place = "unclaimed/" + image.index();
 
     @Test
     void aLogIsKeptWithTheJournalThatItReliesOn() throws IOException {
-        ClusterImage image = ClusterImage.empty();
         try (LogStorage storage = LogStorage.open(HostFixture.SELF, disk)) {
-            storage.directory()
-                    .createPartition(
-                            new TopicPartition("orders", 0), new TopicId(1, 1), FlushMode.COMMIT, LogConfig.DEFAULTS)
-                    .abandon();
+            createLog(storage);
             WholeFile.replaceText(files, "orders-0/" + MARK.fileName(), "");
             WholeFile.replaceText(files, MARK.journal().fileName(), "its records");
             WholeFile.replaceText(files, new JournalId(2).fileName(), "other records");
@@ -36,8 +37,38 @@ final class UnclaimedLogsTest {
             UnclaimedLogs.keep(storage, image, HostFixture.SELF);
         }
 
-        String place = "unclaimed/" + image.index();
         assertThat(files.list(place)).containsExactly(MARK.journal().fileName(), "orders-0");
-        assertThat(files.list(place + "/orders-0")).contains("00000000000000000000.log", MARK.fileName());
+        assertThat(files.list(place + "/orders-0")).contains(SEGMENT, MARK.fileName());
+    }
+
+    @Test
+    void aLogThatIsSetAsideIsKept() throws IOException {
+        try (LogStorage storage = LogStorage.open(HostFixture.SELF, disk)) {
+            createLog(storage);
+            storage.directory().setAside(ORDERS, TOPIC);
+
+            UnclaimedLogs.keep(storage, image, HostFixture.SELF);
+        }
+
+        assertThat(files.list(place + "/orders-0." + TOPIC + "-damaged")).contains(SEGMENT);
+    }
+
+    @Test
+    void aCompleteCopyFromAnotherDirectoryIsKept() throws IOException {
+        String copy = "orders-0." + TOPIC + "-future";
+        try (LogStorage storage = LogStorage.open(HostFixture.SELF, disk)) {
+            createLog(storage);
+            files.rename("orders-0", copy);
+
+            UnclaimedLogs.keep(storage, image, HostFixture.SELF);
+        }
+
+        assertThat(files.list(place + "/" + copy)).contains(SEGMENT);
+    }
+
+    private static void createLog(LogStorage storage) throws IOException {
+        storage.directory()
+                .createPartition(ORDERS, TOPIC, FlushMode.COMMIT, LogConfig.DEFAULTS)
+                .abandon();
     }
 }

@@ -94,29 +94,30 @@ public final class FutureReplicas {
     void complete(TopicPartition name, TopicId topic) throws IOException {
         String copying = named(name, topic, COPYING_SUFFIX);
         store.syncDirectory(copying);
-        store.rename(copying, future(name, topic));
+        store.rename(copying, directoryName(name, topic));
         store.syncDirectory("");
     }
 
     /** Makes a complete copy the replica, durably; there must be none of that name. */
     public void promote(TopicPartition name, TopicId topic) throws IOException {
-        store.rename(future(name, topic), name.toString());
+        store.rename(directoryName(name, topic), name.toString());
         store.syncDirectory("");
     }
 
     /** Gives away a complete copy ({@link DeletedTrees}), if there is one. */
     public void giveAway(TopicPartition name, TopicId topic) throws IOException {
         if (has(name, topic)) {
-            deleted.giveAway(future(name, topic), name.topic(), rest(name, topic));
+            deleted.giveAway(directoryName(name, topic), name.topic(), rest(name, topic));
         }
     }
 
     /** True where a complete copy of that replica is here. */
     public boolean has(TopicPartition name, TopicId topic) throws IOException {
-        return store.exists(future(name, topic));
+        return store.exists(directoryName(name, topic));
     }
 
-    private static String future(TopicPartition name, TopicId topic) {
+    /** The name of the directory of a complete copy. */
+    public static String directoryName(TopicPartition name, TopicId topic) {
         return named(name, topic, FUTURE_SUFFIX);
     }
 

@@ -1,0 +1,84 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.log.DamagedLogs;
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after the {@link DamagedLogs} of one log directory. It knows their partitions, so that the many replicas
+ * without one cost no look at the disk.
+ */
+final class SetAsideLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(SetAsideLogs.class);
+
+    private final LogDirectory directory;
+    private final Executor storage;
+    private final Purger purger;
+    private final Ports ports;
+    private final DamagedLogs damaged;
+    /** The partitions that may have such a log here. */
+    private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
+
+    /** {@code storage} runs a task on the storage thread, unless the directory is closed. */
+    SetAsideLogs(LogDirectory directory, Executor storage, Purger purger, Ports ports) {
+        this.directory = directory;
+        this.storage = storage;
+        this.purger = purger;
+        this.ports = ports;
+        damaged = new DamagedLogs(directory.store());
+    }
+
+    /** Finds those that former processes have left. On the storage thread. */
+    void find() throws IOException {
+        partitions.addAll(damaged.list().values());
+    }
+
+    /** Comes before {@link #add} is queued, so that a {@link #drop} in between is not lost. Any thread. */
+    void expect(PartitionId id) {
+        partitions.add(id);
+    }
+
+    /** Sets a closed log aside, if it exists. On the storage thread. */
+    void add(TopicPartition name, TopicId topic) throws IOException {
+        if (directory.store().exists(name.toString())) {
+            directory.setAside(name, topic);
+            LOG.warn("{}: the damaged files are set aside in {} until this replica is in sync", name, directory);
+        }
+    }
+
+    /** Deletes those of these partitions. Any thread. */
+    void drop(Predicate<PartitionId> isUnwanted) {
+        partitions.stream().filter(isUnwanted).toList().forEach(this::drop);
+    }
+
+    /** Deletes those of one partition. Any thread. */
+    void drop(PartitionId id) {
+        if (partitions.remove(id)) {
+            storage.execute(() -> dropNow(id));
+        }
+    }
+
+    private void dropNow(PartitionId id) {
+        try {
+            damaged.giveAway(id);
+            purger.begin();
+        } catch (IOException failed) {
+            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+                ports.failures().failed("a damaged log", failed);
+            } else {
+                LOG.warn("{} keeps a damaged log until the next start: {}", directory, DiskFault.inWords(failed));
+            }
+        }
+    }
+}
