@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.client.fake.FakeCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +30,17 @@ class RepeatedChangeTest {
             cluster.admin().deleteTopic("orders");
             assertThat(cluster.admin().listTopics()).isEmpty();
             assertThatThrownBy(() -> cluster.admin().deleteTopic("orders")).hasMessageContaining("no topic 'orders'");
+        }
+    }
+
+    @Test
+    void aChangeThatIsNeverAnsweredIsSaidToBeUndecided() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+                Lograft cluster = Lograft.connect(new LograftOptions(
+                        "127.0.0.1:" + silent.getLocalPort(), Duration.ofMillis(200), Duration.ofSeconds(30)))) {
+            assertThatThrownBy(() -> cluster.admin().deleteTopic("orders"))
+                    .hasMessageStartingWith("REQUEST_TIMED_OUT")
+                    .hasMessageEndingWith("; if this was a change, it may have been made");
         }
     }
 }

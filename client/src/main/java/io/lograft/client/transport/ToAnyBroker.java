@@ -97,7 +97,8 @@ final class ToAnyBroker {
         private Failure ofAll(ServerAddress address, Failure failure) {
             String last = "no broker could answer; the last one asked, " + address + ": " + failure.message();
             String before = lastCause.code() == failure.code() ? "" : "; before that: " + lastCause;
-            return new Failure(failure.code(), last + before);
+            String doubt = mayBeDone ? "; if this was a change, it may have been made" : "";
+            return new Failure(failure.code(), last + before + doubt);
         }
     }
 }
