@@ -292,10 +292,9 @@ public final class ReplicaHost {
             awaitingRoom.forEach(Runnable::run);
             awaitingRoom.clear();
         } else {
-            // They could keep their successors from ever catching up. One with records has heard from a leader.
-            setAsideLogs.drop(id -> replica(id)
-                    .filter(runtime -> runtime.log().logEndOffset() > 0)
-                    .isPresent());
+            // A damaged log would keep its successor from ever catching up with a leader that is sending records.
+            setAsideLogs.drop(
+                    id -> replica(id).filter(PartitionRuntime::isCopyingStalled).isPresent());
         }
     }
 

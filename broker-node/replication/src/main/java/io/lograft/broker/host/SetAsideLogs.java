@@ -73,6 +73,7 @@ final class SetAsideLogs {
         try {
             damaged.giveAway(id);
             purger.begin();
+            LOG.info("{} deletes the damaged files that it had set aside for {}", directory, id);
         } catch (IOException failed) {
             if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
                 ports.failures().failed("a damaged log", failed);

@@ -30,6 +30,11 @@ public final class UnclaimedLogs {
      */
     public static void keep(LogStorage storage, ClusterImage image, BrokerId self) throws IOException {
         String place = "unclaimed/" + image.index();
+        // The election after a restore may choose the successor of a damaged log, however little that has copied.
+        for (String damaged :
+                new DamagedLogs(storage.directory().store()).list().keySet()) {
+            link(storage, damaged, place);
+        }
         for (Map.Entry<String, PartitionId> log : logsIn(storage.directory()).entrySet()) {
             boolean isClaimed = image.partition(log.getValue())
                     .flatMap(partition -> partition.replica(self))
@@ -41,9 +46,9 @@ public final class UnclaimedLogs {
         }
     }
 
-    /** By the names of their directories. A damaged log or a complete copy may be all that is left of a replica. */
+    /** By the names of their directories. A complete copy from another directory may be all that is left of a replica. */
     private static Map<String, PartitionId> logsIn(LogDirectory directory) throws IOException {
-        Map<String, PartitionId> logs = new TreeMap<>(new DamagedLogs(directory.store()).list());
+        Map<String, PartitionId> logs = new TreeMap<>();
         new FutureReplicas(directory.store())
                 .list()
                 .forEach((id, name) -> logs.put(FutureReplicas.directoryName(name, id.topic()), id));

@@ -13,6 +13,9 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.broker.validation.ProduceRules;
@@ -27,6 +30,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
 import io.lograft.record.Compression;
 import java.io.IOException;
@@ -187,24 +191,47 @@ final class HostedReplicasTest {
     }
 
     @Test
-    void onAFullDiskALogThatWasSetAsideGoesOnceItsSuccessorHasRecords() throws IOException {
+    void onAFullDiskALogThatWasSetAsideGoesOnceTheLeadersRecordsFindNoRoom() throws IOException {
         restartWithACutSegment();
         broker.configure(behindALeader(false));
         files.capacityBytes(1);
         broker.pass(1_000);
         assertThat(files.exists(SET_ASIDE)).isTrue();
 
-        files.capacityBytes(1 << 30);
-        appendTwoSegments(broker.running(OLD).log());
-        broker.pass(1_000);
-        assertThat(files.exists(SET_ASIDE)).isTrue();
-        files.capacityBytes(1);
+        receiveOneRecord();
         broker.pass(1_000);
 
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
         assertThat(files.exists(SET_ASIDE)).isFalse();
     }
 
-    /** The leader never answers. */
+    @Test
+    void onAFullDiskALogThatWasSetAsideStaysWhileNoLeaderSendsRecords() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(false));
+        receiveOneRecord();
+        assertThat(broker.running(OLD).log().logEndOffset()).isOne();
+
+        files.capacityBytes(1);
+        broker.pass(1_000);
+
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+    }
+
+    private void receiveOneRecord() {
+        BatchBuilder builder = new BatchBuilder(2_000);
+        builder.append(1_000, null, new byte[900]);
+        ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
+        batch.putInt(BatchHeader.LEADER_EPOCH_POSITION, 1);
+        long number = new PartitionRegistry().firstFollowNumber(OLD.id());
+        PartitionRuntime follower = broker.running(OLD);
+        follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.CATCH_UP, 1));
+        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, 0, false, 0, null, 0));
+        follower.deliver(new ReplicaEvent.AppendReceived(1, 1, number, 0, 1, 0, 0, batch));
+        broker.pass(0);
+    }
+
+    /** The leader does not answer by itself. */
     private static ReplicaSpec behindALeader(boolean isInSync) {
         BrokerId leader = new BrokerId(2);
         PartitionConfiguration configuration = new PartitionConfiguration(

@@ -7,11 +7,17 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.log.journal.JournalId;
 import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What is kept of a log that restored metadata do not know. */
@@ -42,15 +48,18 @@ final class UnclaimedLogsTest {
     }
 
     @Test
-    void aLogThatIsSetAsideIsKept() throws IOException {
+    void aLogThatIsSetAsideIsKeptEvenIfItsSuccessorIsClaimed() throws IOException {
         try (LogStorage storage = LogStorage.open(HostFixture.SELF, disk)) {
             createLog(storage);
             storage.directory().setAside(ORDERS, TOPIC);
+            createLog(storage);
 
-            UnclaimedLogs.keep(storage, image, HostFixture.SELF);
+            UnclaimedLogs.keep(storage, claimingOrders(), HostFixture.SELF);
         }
 
-        assertThat(files.list(place + "/orders-0." + TOPIC + "-damaged")).contains(SEGMENT);
+        String damaged = "orders-0." + TOPIC + "-damaged";
+        assertThat(files.list("unclaimed/20")).containsExactly(damaged);
+        assertThat(files.list("unclaimed/20/" + damaged)).contains(SEGMENT);
     }
 
     @Test
@@ -64,6 +73,23 @@ final class UnclaimedLogsTest {
         }
 
         assertThat(files.list(place + "/" + copy)).contains(SEGMENT);
+    }
+
+    private ClusterImage claimingOrders() {
+        MetadataRecord topic =
+                new MetadataRecord.TopicRecord(TOPIC, "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false);
+        MetadataRecord partition = new MetadataRecord.PartitionRecord(
+                new PartitionId(TOPIC, 0),
+                List.of(new ReplicaAssignment(HostFixture.SELF, disk.id)),
+                List.of(HostFixture.SELF),
+                List.of(),
+                List.of(),
+                -1,
+                0,
+                0,
+                -1,
+                Optional.empty());
+        return image.apply(20, List.of(topic, partition));
     }
 
     private static void createLog(LogStorage storage) throws IOException {

@@ -32,6 +32,7 @@ final class LogEffects {
     private final OpenRequests requests;
     private final FlushDriver flushes;
     private final Traffic traffic;
+    private volatile boolean isCopyingStalled;
 
     LogEffects(
             ReplicaContext partition,
@@ -52,7 +53,7 @@ final class LogEffects {
     ReplicaEvent execute(ReplicaEffect.OnLog effect) {
         return switch (effect) {
             case ReplicaEffect.Append append -> append(append);
-            case ReplicaEffect.AppendReplicated append -> append(append);
+            case ReplicaEffect.AppendReplicated append -> noteStall(append(append));
             case ReplicaEffect.TruncateTo truncate -> onLog(() -> log.truncateTo(truncate.offset(), wallMs()));
             case ReplicaEffect.StartOverAt start -> startOver(start);
             case ReplicaEffect.AdvanceLogStart start -> onLog(() -> advanceLogStart(start.offset()));
@@ -81,6 +82,21 @@ final class LogEffects {
             }
             flushes.want();
         });
+    }
+
+    private ReplicaEvent noteStall(ReplicaEvent outcome) {
+        isCopyingStalled = outcome instanceof ReplicaEvent.AppendFailed failed && failed.code() == ErrorCode.DISK_FULL;
+        return outcome;
+    }
+
+    /** See {@link PartitionRuntime#isCopyingStalled}. Any thread. */
+    boolean isCopyingStalled() {
+        return isCopyingStalled;
+    }
+
+    /** The leader whose records found no room may be gone. */
+    void forgetStall() {
+        isCopyingStalled = false;
     }
 
     private ReplicaEvent append(ReplicaEffect.AppendReplicated append) {

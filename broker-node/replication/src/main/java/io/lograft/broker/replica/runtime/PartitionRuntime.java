@@ -193,6 +193,7 @@ public final class PartitionRuntime {
                 return;
             }
             peerEffects.throttle(spec.joining());
+            logEffects.forgetStall();
             log.reconfigure(spec.log());
             retention.reconfigure(spec.log().cleanup(), spec.remote());
             if (!spec.produce().equals(produceCheck.rules())) {
@@ -409,6 +410,11 @@ public final class PartitionRuntime {
         if (Ports.StorageFailures.isOfOneReplica(failed)) {
             context.report(failed);
         }
+    }
+
+    /** True if the disk had no room for the last records that the present leader has sent. Any thread. */
+    public boolean isCopyingStalled() {
+        return logEffects.isCopyingStalled();
     }
 
     public boolean isStopped() {
