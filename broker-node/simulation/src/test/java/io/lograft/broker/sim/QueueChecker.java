@@ -3,6 +3,7 @@ package io.lograft.broker.sim;
 import io.lograft.broker.queue.Acquired;
 import io.lograft.broker.queue.Company;
 import io.lograft.broker.queue.LeasedSpan;
+import io.lograft.broker.queue.OffsetSpan;
 import io.lograft.broker.queue.Settled;
 import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.Settlement.Kind;
@@ -38,6 +39,8 @@ final class QueueChecker {
         final QueuedRecord record;
         /** Null if the record was never leased, or its worker has settled it. */
         Session holder;
+        /** The holder, and the later sessions of its worker that may have taken the lease over. It ends with any of them. */
+        final List<Session> leaseSessions = new ArrayList<>();
 
         int leasedInEpoch;
         int leaseMs;
@@ -198,7 +201,7 @@ final class QueueChecker {
     /** A lease ends with its leader, and the worker may still be running then. */
     private void requireFree(Session session, Fate fate) {
         boolean isHeld = fate.holder != null
-                && !fate.holder.isClosed()
+                && fate.leaseSessions.stream().noneMatch(Session::isClosed)
                 && fate.unansweredCount == 0
                 && fate.leasedInEpoch == session.leaderEpoch()
                 && world.nowMs() < fate.leaseEndMs;
@@ -231,6 +234,8 @@ final class QueueChecker {
 
     private void lease(Session session, Fate fate, int leaseMs) {
         fate.holder = session;
+        fate.leaseSessions.clear();
+        fate.leaseSessions.add(session);
         fate.leasedInEpoch = session.leaderEpoch();
         fate.leaseMs = leaseMs;
         fate.leaseEndMs = world.nowMs() + leaseMs;
@@ -266,6 +271,9 @@ final class QueueChecker {
         long askedAtMs = world.nowMs();
         int deliveryCount = fate.deliveryCount;
         fate.unansweredCount++;
+        if (settlement.kind() == Kind.RENEW) {
+            mayTakeOver(session, fate);
+        }
         noteAcceptance(session, settlement, fate);
         return answer -> {
             fate.unansweredCount--;
@@ -279,6 +287,20 @@ final class QueueChecker {
                 confirm(settlement, fate, askedAtMs, deliveryCount == fate.deliveryCount);
             }
         };
+    }
+
+    void reclaiming(Session session, List<OffsetSpan> spans) {
+        for (OffsetSpan span : isSuspended ? List.<OffsetSpan>of() : spans) {
+            for (long offset = span.first(); offset <= span.last(); offset++) {
+                mayTakeOver(session, partition(session.partition).fates.get(offset));
+            }
+        }
+    }
+
+    private static void mayTakeOver(Session session, Fate fate) {
+        if (fate.holder != null && fate.holder.member.equals(session.member)) {
+            fate.leaseSessions.add(session);
+        }
     }
 
     private static void noteAcceptance(Session session, Settlement settlement, Fate fate) {

@@ -133,6 +133,7 @@ final class SimQueueHost {
         }
 
         CompletableFuture<Settled> reclaim(List<OffsetSpan> spans) {
+            checker.reclaiming(this, spans);
             return real.reclaim(partition, spans);
         }
 
