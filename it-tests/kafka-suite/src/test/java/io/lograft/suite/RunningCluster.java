@@ -29,7 +29,12 @@ import org.apache.kafka.common.utils.Utils;
 /** The brokers of one shape, which many tests use one after the other. For one thread. */
 final class RunningCluster {
     private static final int RUNNING_MAX = 2;
-    private static final Duration CLEAN_MAX = Duration.ofSeconds(60);
+    /**
+     * A member whose coordinator was stopped may not have left. Its session of 45 s begins again when the restarted broker
+     * coordinates its group again.
+     */
+    private static final Duration CLEAN_MAX = Duration.ofMinutes(2);
+
     private static final Set<ConfigEntry.ConfigSource> SET_BY_TESTS =
             Set.of(ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG, ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG);
     private static final Map<ClusterShape, RunningCluster> RUNNING = new LinkedHashMap<>();
