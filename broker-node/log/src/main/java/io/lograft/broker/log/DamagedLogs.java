@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * them. They are there for an operator, in case the replicas that should refill them never come back.
  */
 public final class DamagedLogs {
-    private static final String SUFFIX = "-damaged";
+    public static final String SUFFIX = "-damaged";
+
     private static final Pattern NAME = Pattern.compile(".+-(\\d{1,9})\\.([0-9a-f]{32})(\\.\\d+)?" + SUFFIX);
 
     private final FileStore store;

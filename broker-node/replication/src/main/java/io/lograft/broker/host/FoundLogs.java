@@ -15,6 +15,7 @@ import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -79,10 +80,11 @@ public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition,
         return Condition.UNREADABLE;
     }
 
-    public long damagedCount() {
-        return files.values().stream()
-                .filter(found -> found.condition() == Condition.DAMAGED)
-                .count();
+    /** The names of the logs that are lost, also of those that do not identify their topic. */
+    public List<TopicPartition> damaged() {
+        return files.keySet().stream()
+                .filter(name -> files.get(name).condition() == Condition.DAMAGED)
+                .toList();
     }
 
     /** Files without a topic id count as a damaged replica of the topic that has their name today. */

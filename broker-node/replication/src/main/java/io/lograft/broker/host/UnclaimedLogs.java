@@ -3,24 +3,30 @@ package io.lograft.broker.host;
 import io.lograft.broker.log.DamagedLogs;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.FittedName;
 import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the logs that restored metadata do not know. A broker deletes what the metadata do not place in its directory;
- * but where the two are of different times, such a log may be the only copy of a topic that was made since the backup.
+ * Keeps the logs that restored metadata do not know, and the damaged ones. A broker deletes what the metadata do not place
+ * in its directory; but where the two are of different times, such a log may be the only copy of a topic that was made
+ * since the backup.
  */
 public final class UnclaimedLogs {
     private static final Logger LOG = LoggerFactory.getLogger(UnclaimedLogs.class);
+    private static final String IS_DAMAGED = "is damaged, and may still have records that the other replicas lack";
 
     private UnclaimedLogs() {}
 
@@ -28,21 +34,26 @@ public final class UnclaimedLogs {
      * Links their files below {@code unclaimed/}, which takes no room. On the storage thread, before the broker is let
      * in.
      */
-    public static void keep(LogStorage storage, ClusterImage image, BrokerId self) throws IOException {
+    public static void keep(LogStorage storage, FoundLogs found, ClusterImage image, BrokerId self) throws IOException {
         String place = "unclaimed/" + image.index();
-        // The election after a restore may choose the successor of a damaged log, however little that has copied.
-        for (String damaged :
-                new DamagedLogs(storage.directory().store()).list().keySet()) {
-            link(storage, damaged, place);
-        }
+        Set<TopicPartition> damaged = new TreeSet<>(found.damaged());
         for (Map.Entry<String, PartitionId> log : logsIn(storage.directory()).entrySet()) {
             boolean isClaimed = image.partition(log.getValue())
                     .flatMap(partition -> partition.replica(self))
                     .filter(replica -> replica.directory().equals(storage.directoryId()))
                     .isPresent();
             if (!isClaimed) {
-                link(storage, log.getKey(), place);
+                link(storage, log.getKey(), place, log.getKey(), "is not in the restored metadata");
+                damaged.removeIf(name -> name.toString().equals(log.getKey()));
             }
+        }
+        // The election after a restore may choose a replica that has fewer records than a damaged one.
+        for (TopicPartition name : damaged) {
+            String keptName = FittedName.of(name.topic(), "-" + name.partition() + DamagedLogs.SUFFIX);
+            link(storage, name.toString(), place, keptName, IS_DAMAGED);
+        }
+        for (String name : new DamagedLogs(storage.directory().store()).list().keySet()) {
+            link(storage, name, place, name, IS_DAMAGED);
         }
     }
 
@@ -58,9 +69,10 @@ public final class UnclaimedLogs {
         return logs;
     }
 
-    private static void link(LogStorage storage, String name, String place) throws IOException {
+    private static void link(LogStorage storage, String name, String place, String keptName, String reason)
+            throws IOException {
         FileStore store = storage.directory().store();
-        String kept = place + "/" + name;
+        String kept = place + "/" + keptName;
         for (String directory : List.of("unclaimed", place, kept)) {
             if (!store.exists(directory)) {
                 store.createDirectory(directory);
@@ -68,7 +80,7 @@ public final class UnclaimedLogs {
         }
         List<String> files = store.list(name);
         for (String file : files) {
-            if (!LogDirectory.isLeftover(file)) {
+            if (!LogDirectory.isLeftover(file) && !store.isDirectory(name + "/" + file)) {
                 storage.disk().link(name + "/" + file, kept + "/" + file);
             }
         }
@@ -80,6 +92,6 @@ public final class UnclaimedLogs {
         for (String directory : List.of(kept, place, "unclaimed", "")) {
             store.syncDirectory(directory);
         }
-        LOG.warn("{}: this log is not in the restored metadata; it is kept in {}/{}", name, storage.disk(), kept);
+        LOG.warn("{}: this log {}; it is kept in {}/{}", name, reason, storage.disk(), kept);
     }
 }

@@ -218,16 +218,52 @@ final class HostedReplicasTest {
         assertThat(files.exists(SET_ASIDE)).isTrue();
     }
 
+    @Test
+    void aLogThatWasSetAsideStaysIfTheLeadersRecordsFoundNoRoomOnlyLongAgo() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(false));
+        files.capacityBytes(1);
+        broker.pass(1_000);
+        receiveOneRecord();
+        files.capacityBytes(1 << 30);
+        broker.pass(5_000);
+
+        files.capacityBytes(1);
+        broker.pass(1_000);
+
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+        assertThat(files.exists(SET_ASIDE)).isTrue();
+    }
+
+    @Test
+    void onAFullDiskALogThatWasSetAsideGoesOnceItsSuccessorCannotStartOver() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(false));
+        files.capacityBytes(1);
+        broker.pass(1_000);
+
+        follow(500, true);
+        broker.pass(1_000);
+
+        assertThat(files.exists(SET_ASIDE)).isFalse();
+    }
+
+    /** Returns the number of the Follow that the leader has accepted. */
+    private long follow(long startOffset, boolean startsOver) {
+        long number = new PartitionRegistry().firstFollowNumber(OLD.id());
+        PartitionRuntime follower = broker.running(OLD);
+        follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.CATCH_UP, 1));
+        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, startOffset, startsOver, 0, null, 0));
+        return number;
+    }
+
     private void receiveOneRecord() {
         BatchBuilder builder = new BatchBuilder(2_000);
         builder.append(1_000, null, new byte[900]);
         ByteBuffer batch = ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));
         batch.putInt(BatchHeader.LEADER_EPOCH_POSITION, 1);
-        long number = new PartitionRegistry().firstFollowNumber(OLD.id());
-        PartitionRuntime follower = broker.running(OLD);
-        follower.deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.CATCH_UP, 1));
-        follower.deliver(new ReplicaEvent.FollowingReceived(1, 1, number, 0, false, 0, null, 0));
-        follower.deliver(new ReplicaEvent.AppendReceived(1, 1, number, 0, 1, 0, 0, batch));
+        long number = follow(0, false);
+        broker.running(OLD).deliver(new ReplicaEvent.AppendReceived(1, 1, number, 0, 1, 0, 0, batch));
         broker.pass(0);
     }
 
@@ -278,8 +314,8 @@ final class HostedReplicasTest {
     @ValueSource(strings = {"orders-0/partition.metadata", "orders-0/00000000000000000000.log"})
     void aFileThatCannotBeUsedKeepsOneReplicaOfflineUntilItCan(String denied) throws IOException {
         restartWithout(denied);
-        assertThat(broker.replicas.recovered().resultNow().get(broker.first.id).damagedCount())
-                .isZero();
+        assertThat(broker.replicas.recovered().resultNow().get(broker.first.id).damaged())
+                .isEmpty();
         broker.configure(OTHER);
         broker.configure(OLD);
         assertThat(broker.registry.all()).containsExactly(broker.running(OTHER));

@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.host.life.IdleFiles;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.WholeFile;
@@ -16,6 +17,7 @@ import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,10 @@ final class UnclaimedLogsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicId TOPIC = new TopicId(1, 1);
     private static final String SEGMENT = "00000000000000000000.log";
+    private static final FoundLogs NO_DAMAGE = new FoundLogs(Map.of(), Map.of());
+    private static final FoundLogs DAMAGED_ORDERS = new FoundLogs(
+            Map.of(),
+            Map.of(ORDERS, new IdleFiles(Optional.of(new PartitionId(TOPIC, 0)), IdleFiles.Condition.DAMAGED)));
 
     private final HostFixture.TestDisk disk = new HostFixture.TestDisk(1);
     private final FaultyFileStore files = disk.files;
@@ -40,7 +46,7 @@ final class UnclaimedLogsTest {
             WholeFile.replaceText(files, MARK.journal().fileName(), "its records");
             WholeFile.replaceText(files, new JournalId(2).fileName(), "other records");
 
-            UnclaimedLogs.keep(storage, image, HostFixture.SELF);
+            UnclaimedLogs.keep(storage, NO_DAMAGE, image, HostFixture.SELF);
         }
 
         assertThat(files.list(place)).containsExactly(MARK.journal().fileName(), "orders-0");
@@ -54,12 +60,35 @@ final class UnclaimedLogsTest {
             storage.directory().setAside(ORDERS, TOPIC);
             createLog(storage);
 
-            UnclaimedLogs.keep(storage, claimingOrders(), HostFixture.SELF);
+            UnclaimedLogs.keep(storage, NO_DAMAGE, claimingOrders(), HostFixture.SELF);
         }
 
         String damaged = "orders-0." + TOPIC + "-damaged";
         assertThat(files.list("unclaimed/20")).containsExactly(damaged);
         assertThat(files.list("unclaimed/20/" + damaged)).contains(SEGMENT);
+    }
+
+    @Test
+    void aDamagedLogIsKeptEvenIfItIsClaimed() throws IOException {
+        try (LogStorage storage = LogStorage.open(HostFixture.SELF, disk)) {
+            createLog(storage);
+
+            UnclaimedLogs.keep(storage, DAMAGED_ORDERS, claimingOrders(), HostFixture.SELF);
+        }
+
+        assertThat(files.list("unclaimed/20")).containsExactly("orders-0-damaged");
+        assertThat(files.list("unclaimed/20/orders-0-damaged")).contains(SEGMENT);
+    }
+
+    @Test
+    void aDamagedLogThatIsNotClaimedKeepsItsNameForAnImport() throws IOException {
+        try (LogStorage storage = LogStorage.open(HostFixture.SELF, disk)) {
+            createLog(storage);
+
+            UnclaimedLogs.keep(storage, DAMAGED_ORDERS, image, HostFixture.SELF);
+        }
+
+        assertThat(files.list(place)).containsExactly("orders-0");
     }
 
     @Test
@@ -69,7 +98,7 @@ final class UnclaimedLogsTest {
             createLog(storage);
             files.rename("orders-0", copy);
 
-            UnclaimedLogs.keep(storage, image, HostFixture.SELF);
+            UnclaimedLogs.keep(storage, NO_DAMAGE, image, HostFixture.SELF);
         }
 
         assertThat(files.list(place + "/" + copy)).contains(SEGMENT);

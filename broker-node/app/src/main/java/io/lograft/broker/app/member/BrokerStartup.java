@@ -89,7 +89,7 @@ final class BrokerStartup implements ImageListener {
                                 .mapToInt(directory -> directory.logs().size())
                                 .sum(),
                         found.values().stream()
-                                .mapToLong(FoundLogs::damagedCount)
+                                .mapToInt(directory -> directory.damaged().size())
                                 .sum(),
                         loop.clock().nowMs() - startMs));
         session.start();
@@ -152,7 +152,7 @@ final class BrokerStartup implements ImageListener {
                             .filter(own -> own.lastUnfencedEpoch() >= 0)
                             .isEmpty();
                     if (isForgetful || isStranger) {
-                        UnclaimedLogs.keep(storage, image, self);
+                        UnclaimedLogs.keep(storage, result.get(storage.directoryId()), image, self);
                     }
                     if (!isForgetful) {
                         storage.record(session.clusterId(), epoch);

@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /** Executes a replica's effects on its log. Owned by: partition loop. */
 final class LogEffects {
     private static final Logger LOG = LoggerFactory.getLogger(LogEffects.class);
+    /** A leader that is alive sends its records again, so an older refusal says nothing about the present. */
+    private static final long STALL_MS = 1_000;
 
     private final ReplicaContext partition;
     private final Optional<InternalTopic> internalTopic;
@@ -32,7 +34,7 @@ final class LogEffects {
     private final OpenRequests requests;
     private final FlushDriver flushes;
     private final Traffic traffic;
-    private volatile boolean isCopyingStalled;
+    private volatile long stalledUntilMs = Long.MIN_VALUE;
 
     LogEffects(
             ReplicaContext partition,
@@ -55,7 +57,7 @@ final class LogEffects {
             case ReplicaEffect.Append append -> append(append);
             case ReplicaEffect.AppendReplicated append -> noteStall(append(append));
             case ReplicaEffect.TruncateTo truncate -> onLog(() -> log.truncateTo(truncate.offset(), wallMs()));
-            case ReplicaEffect.StartOverAt start -> startOver(start);
+            case ReplicaEffect.StartOverAt start -> noteStall(startOver(start));
             case ReplicaEffect.AdvanceLogStart start -> onLog(() -> advanceLogStart(start.offset()));
             case ReplicaEffect.RecordFlushMode mode -> recordFlushMode(mode.mode());
         };
@@ -85,18 +87,19 @@ final class LogEffects {
     }
 
     private ReplicaEvent noteStall(ReplicaEvent outcome) {
-        isCopyingStalled = outcome instanceof ReplicaEvent.AppendFailed failed && failed.code() == ErrorCode.DISK_FULL;
+        boolean isFull = outcome instanceof ReplicaEvent.AppendFailed failed && failed.code() == ErrorCode.DISK_FULL;
+        stalledUntilMs = isFull ? partition.loop().clock().nowMs() + STALL_MS : Long.MIN_VALUE;
         return outcome;
     }
 
     /** See {@link PartitionRuntime#isCopyingStalled}. Any thread. */
     boolean isCopyingStalled() {
-        return isCopyingStalled;
+        return partition.loop().clock().nowMs() < stalledUntilMs;
     }
 
     /** The leader whose records found no room may be gone. */
     void forgetStall() {
-        isCopyingStalled = false;
+        stalledUntilMs = Long.MIN_VALUE;
     }
 
     private ReplicaEvent append(ReplicaEffect.AppendReplicated append) {

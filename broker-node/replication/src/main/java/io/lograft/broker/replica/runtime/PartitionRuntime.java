@@ -412,7 +412,7 @@ public final class PartitionRuntime {
         }
     }
 
-    /** True if the disk had no room for the last records that the present leader has sent. Any thread. */
+    /** True if the disk has just had no room for what the present leader has sent. Any thread. */
     public boolean isCopyingStalled() {
         return logEffects.isCopyingStalled();
     }
