@@ -34,6 +34,7 @@ public final class QueueFindings {
         all.obstacles();
         all.stuckRecords();
         all.workers();
+        all.uncounted();
         all.losses();
         all.deadLetterTopic();
         return List.copyOf(all.findings);
@@ -103,9 +104,7 @@ public final class QueueFindings {
                     .filter(progress -> progress.partition().topic().equals(topic) && progress.ready() > 0)
                     .toList();
             String ready = Amount.present(QueueJson.sum(partitions, QueueDescription.Progress::ready), "record");
-            boolean isServed =
-                    queue.workers().stream().anyMatch(worker -> worker.topics().contains(topic));
-            if (!isServed && !partitions.isEmpty()) {
+            if (!hasWorker(topic) && !partitions.isEmpty()) {
                 findings.add(new Finding(
                         "has no worker for " + topic + ", where " + ready + " ready",
                         "start one, for example: lograft queue work " + name + " -- COMMAND"));
@@ -115,6 +114,28 @@ public final class QueueFindings {
                         "add workers, or raise their concurrency"));
             }
         }
+    }
+
+    /** A queue starts on a recreated topic, or an added partition, only when a worker asks for its records. */
+    private void uncounted() {
+        for (String topic : queue.topics()) {
+            List<TopicPartition> partitions = queue.partitions().stream()
+                    .filter(progress ->
+                            progress.startOffset() < 0 && progress.obstacle().isEmpty())
+                    .map(QueueDescription.Progress::partition)
+                    .filter(partition -> partition.topic().equals(topic))
+                    .toList();
+            if (!hasWorker(topic) && !partitions.isEmpty()) {
+                findings.add(new Finding(
+                        "has not started on " + Amount.some(partitions) + ", so the records there are not counted",
+                        "start a worker, or run: lograft queue alter " + name + " --add-topic " + topic,
+                        partitions));
+            }
+        }
+    }
+
+    private boolean hasWorker(String topic) {
+        return queue.workers().stream().anyMatch(worker -> worker.topics().contains(topic));
     }
 
     /** The oldest record says something about the workers' speed only if it is not one that has failed. */

@@ -61,6 +61,16 @@ class QueueFindingsTest {
     }
 
     @Test
+    void aPartitionThatTheQueueHasNotStartedOnIsNamedUnlessAWorkerIsAboutToStartIt() {
+        Progress recreated = new Progress(ORDERS, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0, "", List.of());
+
+        assertThat(findings(queue(List.of(), recreated)))
+                .containsExactly("has not started on orders-0, so the records there are not counted"
+                        + " -> start a worker, or run: lograft queue alter 'my q' --add-topic orders");
+        assertThat(findings(queue(ONE_WORKER, recreated))).isEmpty();
+    }
+
+    @Test
     void aBusyQueueHasNoFinding() {
         assertThat(findings(queue(ONE_WORKER, progress(50, 2_000, leased(100, 30)))))
                 .isEmpty();
