@@ -185,8 +185,13 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
             }
             settings.put(key, pair[1]);
         }
-        Stream<String> own =
-                config(1, Set.of()).entrySet().stream().map(setting -> setting.getKey() + "=" + setting.getValue());
+        brokerIds().forEach(brokerId -> checkStart(brokerId, sets));
+        return settings;
+    }
+
+    private void checkStart(int brokerId, List<String> sets) {
+        Stream<String> own = config(brokerId, Set.of(Extra.values())).entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue());
         try {
             ConfigLoader.load(
                     Optional.empty(),
@@ -195,7 +200,6 @@ record LocalLayout(Path directory, PortLayout ports, int brokerCount) {
         } catch (ConfigException refused) {
             throw new CliFailure("INVALID_CONFIG", refused.getMessage());
         }
-        return settings;
     }
 
     /** The keys of {@link #config}, and those that it may have had at an earlier start. */

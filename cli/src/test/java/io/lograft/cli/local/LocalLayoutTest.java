@@ -46,6 +46,12 @@ class LocalLayoutTest {
         assertThat(next).doesNotContain("even");
     }
 
+    @Test
+    void aSettingMayReferToTheKafkaListener() {
+        assertThat(layout(3).checked(List.of("kafka.listener.names=LOCAL")))
+                .containsEntry("kafka.listener.names", "LOCAL");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "balance.mode, is not KEY=VALUE",
