@@ -1,6 +1,7 @@
 package io.lograft.broker.host;
 
 import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.DiskFullException;
 import java.io.IOException;
 
 /** The last log directory of this broker has failed, so the process ends. Says what to do before the next start. */
@@ -12,6 +13,9 @@ public final class LastDirectoryException extends IOException {
     }
 
     private static String wayOut(Throwable cause) {
+        if (cause instanceof DiskFullException) {
+            return "free some room on its disk, remove its file failed-boot-id if there is one, and start the broker again";
+        }
         return DiskFault.isDenial(cause)
                 ? "give it to the user that runs the broker, and start the broker again"
                 : "check the disk and how it is mounted; the directory is used again after the next start of the"

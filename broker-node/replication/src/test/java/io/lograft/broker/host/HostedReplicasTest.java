@@ -11,6 +11,7 @@ import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.Deletion;
+import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ReplicaEvent;
@@ -361,6 +362,20 @@ final class HostedReplicasTest {
         assertThat(broker.fatal).singleElement().isInstanceOf(LastDirectoryException.class);
         assertThatThrownBy(() -> LogDirectory.open(broker.second.open(), "boot"))
                 .hasMessageContaining("an fsync failed");
+    }
+
+    @Test
+    void aBrokerThatStopsForLackOfRoomSaysToFreeSome() {
+        DiskFullException full = new DiskFullException("No space left on device", null);
+
+        broker.hosts.fail(broker.first.id, "the registration", full);
+        broker.hosts.fail(broker.second.id, "the registration", full);
+        broker.pass(100);
+
+        assertThat(broker.fatal)
+                .extracting(Throwable::getMessage)
+                .isNotEmpty()
+                .allMatch(message -> message.contains("free some room"));
     }
 
     // ---- names and directories
