@@ -34,6 +34,7 @@ import java.util.Set;
  *       transactions, the topic {@code __schemas}, ACLs on subjects, the schema registry of a mirror's source,
  *       {@link MetadataCommand.OfHealing} with {@link HealingState}, {@link MoveReason} and pinned
  *       partitions, the settings of balancing, and what else refers to {@link #STORED_PROCEDURES}</td></tr>
+ *   <tr><td>7</td><td>what refers to {@link #BROKER_HEALTH}</td></tr>
  * </table>
  */
 public final class MetadataVersion {
@@ -70,13 +71,16 @@ public final class MetadataVersion {
     /** From this one on restores, redrives and the change-over of a mirror store each of their steps. */
     public static final int STORED_PROCEDURES = 6;
 
+    /** From this one on the metadata say which brokers and log directories are sick. */
+    public static final int BROKER_HEALTH = 7;
+
     static final Set<String> OPERATIONS_KEYS = Set.of(
             OperationsSettingTable.RACK.key(),
             OperationsSettingTable.LOGGING_LEVEL.key(),
             OperationsSettingTable.LOGGING_FORMAT.key());
 
     /** The last one that this build knows. */
-    public static final int LATEST = 6;
+    public static final int LATEST = 7;
 
     private MetadataVersion() {}
 }
