@@ -2,7 +2,7 @@ package io.lograft.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.lograft.suite;
 
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.Eventually;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;

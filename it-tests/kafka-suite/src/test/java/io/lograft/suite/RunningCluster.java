@@ -1,7 +1,7 @@
 package io.lograft.suite;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.lograft.suite;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

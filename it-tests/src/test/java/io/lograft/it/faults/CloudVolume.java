@@ -2,8 +2,8 @@ package io.lograft.it.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.it.hosts.Commands;
 import java.io.IOException;
 import java.nio.ByteBuffer;

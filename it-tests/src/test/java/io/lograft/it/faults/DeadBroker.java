@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Admin;
 import io.lograft.client.ClusterDescription;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.lograft.it.faults;
 
 import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.ReplicaFiles;
-import io.lograft.it.TestTopic;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.ReplicaFiles;
+import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.load.KafkaLoad;
 import io.lograft.it.load.LoadShape;
 import io.lograft.it.load.RecordLoad;

@@ -1,7 +1,7 @@
 package io.lograft.it.faults;
 
 import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.lograft.it.faults;
 
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

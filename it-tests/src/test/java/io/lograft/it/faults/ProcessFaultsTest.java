@@ -1,6 +1,6 @@
 package io.lograft.it.faults;
 
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.testing.TestSize;
 import java.nio.file.Path;
 import java.util.ArrayList;

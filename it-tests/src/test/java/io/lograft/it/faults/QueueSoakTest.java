@@ -3,7 +3,7 @@ package io.lograft.it.faults;
 import static io.lograft.it.faults.FaultSoak.HEALING_MAX;
 
 import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.it.queues.WorkerLoad;
 import java.nio.file.Path;

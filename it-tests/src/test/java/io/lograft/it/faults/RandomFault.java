@@ -1,6 +1,6 @@
 package io.lograft.it.faults;
 
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.lograft.it.faults;
 import static io.lograft.it.faults.FaultSoak.HEALING_MAX;
 
 import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.ReplicaFiles;
-import io.lograft.it.TestTopic;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.ReplicaFiles;
+import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.hosts.Hosts;
 import io.lograft.it.transactions.ClientLibraries;
 import io.lograft.it.transactions.TransactionLoad;

@@ -3,8 +3,8 @@ package io.lograft.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

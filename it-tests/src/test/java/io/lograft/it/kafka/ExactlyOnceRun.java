@@ -2,8 +2,8 @@ package io.lograft.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

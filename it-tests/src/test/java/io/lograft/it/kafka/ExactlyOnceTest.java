@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
-import io.lograft.it.Eventually;
-import io.lograft.it.ReplicatedTopics;
-import io.lograft.it.SharedCluster;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.ReplicatedTopics;
+import io.lograft.it.fixtures.SharedCluster;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.lograft.it.kafka;
 
-import io.lograft.it.MissingProgram;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.MissingProgram;
+import io.lograft.it.fixtures.Shell;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

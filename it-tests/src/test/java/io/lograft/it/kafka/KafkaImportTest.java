@@ -9,7 +9,7 @@ import io.lograft.client.Lograft;
 import io.lograft.client.NewTopic;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.TopicDescription;
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import io.lograft.it.kafka.sample.KafkaSample;
 import io.lograft.model.TopicPartition;
 import java.io.ByteArrayOutputStream;

@@ -3,8 +3,8 @@ package io.lograft.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;

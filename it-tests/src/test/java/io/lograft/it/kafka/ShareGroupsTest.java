@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.kafka.KafkaTools;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

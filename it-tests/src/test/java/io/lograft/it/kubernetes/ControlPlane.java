@@ -2,8 +2,8 @@ package io.lograft.it.kubernetes;
 
 import io.lograft.cli.security.Issuer;
 import io.lograft.client.tls.Pem;
-import io.lograft.it.Eventually;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;

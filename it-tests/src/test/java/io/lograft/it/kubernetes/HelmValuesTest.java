@@ -2,7 +2,7 @@ package io.lograft.it.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static io.lograft.it.kubernetes.ChartRelease.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Operator;
+import io.lograft.it.fixtures.Operator;
 import io.lograft.it.security.Kdc;
 import io.lograft.it.security.OneRecordMain;
 import io.lograft.testing.FreePorts;

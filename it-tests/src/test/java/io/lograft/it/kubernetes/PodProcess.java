@@ -1,6 +1,6 @@
 package io.lograft.it.kubernetes;
 
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;

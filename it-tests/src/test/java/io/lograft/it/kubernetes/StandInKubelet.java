@@ -1,7 +1,7 @@
 package io.lograft.it.kubernetes;
 
-import io.lograft.it.Eventually;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

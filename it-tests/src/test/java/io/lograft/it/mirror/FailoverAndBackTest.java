@@ -14,10 +14,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
 import io.lograft.client.MirrorDescription;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
-import io.lograft.it.Operator;
-import io.lograft.it.OrderedStories;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.OrderedStories;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.it.mirror.MirrorChecks.Seen;
 import io.lograft.model.Isolation;

@@ -11,9 +11,9 @@ import static io.lograft.it.mirror.MovedApplications.readAndCommit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.client.Lograft;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static io.lograft.it.mirror.MirrorChecks.PATIENCE;
 import static io.lograft.it.mirror.MirrorChecks.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.it.kafka.KilledProgram;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.lograft.it.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Eventually;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.lograft.it.mirror;
 
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.Eventually;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;

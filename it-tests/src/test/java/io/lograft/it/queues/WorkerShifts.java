@@ -3,7 +3,7 @@ package io.lograft.it.queues;
 import io.lograft.client.Lograft;
 import io.lograft.client.queue.Delivery;
 import io.lograft.client.queue.QueueConsumer;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.lograft.it.released;
 
-import io.lograft.it.ClusterProcesses;
+import io.lograft.it.fixtures.ClusterProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,8 +3,8 @@ package io.lograft.it.released;
 import static io.lograft.it.schema.RegistryCalls.labelled;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Operator;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Operator;
 import io.lograft.it.schema.RegistryCalls;
 import io.lograft.metadata.command.MetadataVersion;
 import java.io.IOException;

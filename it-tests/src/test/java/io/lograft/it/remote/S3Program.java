@@ -1,6 +1,6 @@
 package io.lograft.it.remote;
 
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.lograft.it.remote;
 import io.lograft.broker.app.remote.ObjectStores;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.S3Access;
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.hosts.Commands;
 import io.lograft.testing.FreePorts;
 import java.io.File;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.dockerjava.api.model.Bind;
-import io.lograft.it.Operator;
-import io.lograft.it.Shell;
-import io.lograft.it.TestImages;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
+import io.lograft.it.fixtures.TestImages;
 import io.lograft.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;

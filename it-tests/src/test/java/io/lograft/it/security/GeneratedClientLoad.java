@@ -10,7 +10,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.lograft.client.tls.TlsFiles;
 import io.lograft.client.transport.ChannelSecurity;
-import io.lograft.it.Operator;
+import io.lograft.it.fixtures.Operator;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.NewRecord;
 import io.lograft.proto.v1.PublishOneRequest;

@@ -1,8 +1,8 @@
 package io.lograft.it.security;
 
-import io.lograft.it.Eventually;
-import io.lograft.it.Operator;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;

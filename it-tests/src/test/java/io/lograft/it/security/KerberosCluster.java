@@ -1,8 +1,8 @@
 package io.lograft.it.security;
 
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Eventually;
-import io.lograft.it.Operator;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

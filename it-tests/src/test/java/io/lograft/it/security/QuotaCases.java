@@ -16,7 +16,7 @@ import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
 import io.lograft.client.queue.NewQueue;
 import io.lograft.client.queue.QueueConsumer;
-import io.lograft.it.Operator;
+import io.lograft.it.fixtures.Operator;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.CreateTopicsRequest;

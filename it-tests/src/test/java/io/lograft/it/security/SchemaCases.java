@@ -3,7 +3,7 @@ package io.lograft.it.security;
 import static io.lograft.it.schema.RegistryCalls.labelled;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.it.Operator;
+import io.lograft.it.fixtures.Operator;
 import io.lograft.it.schema.RegistryCalls;
 import io.lograft.model.SchemaDefinition;
 import java.net.http.HttpClient;

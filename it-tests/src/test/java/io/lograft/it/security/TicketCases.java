@@ -3,9 +3,9 @@ package io.lograft.it.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.lograft.it.Eventually;
-import io.lograft.it.Operator;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;

@@ -1,8 +1,8 @@
 package io.lograft.it.transactions;
 
 import io.lograft.client.Credentials;
-import io.lograft.it.ClusterProcesses;
-import io.lograft.it.Shell;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Shell;
 import io.lograft.it.kafka.ExampleClients;
 import io.lograft.it.security.SecureUser;
 import java.io.File;

@@ -1,6 +1,6 @@
 package io.lograft.it.transactions;
 
-import io.lograft.it.TestTopic;
+import io.lograft.it.fixtures.TestTopic;
 import io.lograft.it.transactions.Attempt.Write;
 import io.lograft.model.TopicPartition;
 import java.util.ArrayList;

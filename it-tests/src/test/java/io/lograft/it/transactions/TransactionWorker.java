@@ -1,6 +1,6 @@
 package io.lograft.it.transactions;
 
-import io.lograft.it.Eventually;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.transactions.Attempt.Result;
 import io.lograft.it.transactions.Attempt.Write;
 import io.lograft.it.transactions.ClientLibraries.Client;

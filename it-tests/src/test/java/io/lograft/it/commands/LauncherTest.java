@@ -1,0 +1,255 @@
+package io.lograft.it.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.lograft.it.fixtures.Shell;
+import io.lograft.it.fixtures.StartCaches;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code bin/lograft} as a person starts it. What is built stays as it is here. */
+@Tag("commands")
+class LauncherTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String LAUNCHER = Shell.ROOT.resolve("bin/lograft").toString();
+    private static final String IMAGE_LISTENERS =
+            "grpc://:7400,raft://:7401,http://:7402,kafka://:9092,registry://:8081";
+
+    @TempDir
+    Path directory;
+
+    private final Shell shell = Shell.asBuilt().with("LOGRAFT_JAVA_HOME", "");
+
+    @Test
+    void runsFromAnyDirectoryAndThroughASymbolicLink() throws Exception {
+        Path link = Files.createSymbolicLink(directory.resolve("lo"), Path.of(LAUNCHER));
+        Path second = Files.createSymbolicLink(directory.resolve("second"), Path.of("lo"));
+        for (String command : new String[] {LAUNCHER, link.toString(), second.toString()}) {
+            Shell.Result result = shell.in(directory).run(TIMEOUT, command, "--version");
+            assertThat(result.orFail()).startsWith("lograft ");
+            assertThat(result.err()).isEmpty();
+        }
+    }
+
+    @Test
+    void takesTheRightJdkWhateverComesFirst() throws Exception {
+        Path wrong = Files.createDirectories(directory.resolve("bin"));
+        Path java = Files.writeString(wrong.resolve("java"), "#!/bin/sh\nexit 7\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Shell misled = shell.with("PATH", wrong + ":" + System.getenv("PATH"));
+        assertThat(misled.run(TIMEOUT, LAUNCHER, "--version").orFail()).startsWith("lograft ");
+    }
+
+    @Test
+    void findsAJdkWhereMacOsKeepsIt() throws Exception {
+        Path jdk = directory.resolve("Library/Java/JavaVirtualMachines/some-99.jdk/Contents/Home");
+        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$0\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99.0.1\"\n");
+
+        Shell onAMac = shell.with("HOME", directory.toString()).with("LOGRAFT_AOT", "off");
+        assertThat(onAMac.run(TIMEOUT, LAUNCHER, "--version").orFail()).isEqualTo(java + "\n");
+    }
+
+    /** macOS has bash 3.2, and the commands of BSD. */
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/lograft", "bin/jvm-options", "bin/make-caches"})
+    void usesNothingThatMacOsLacks(String script) throws Exception {
+        String ofLaterBash =
+                "[@!+?*]\\(\\w+\\||\\b(mapfile|readarray|coproc|BASHPID)\\b|(declare|local) -\\w*[Agn]|\\$\\{\\w+(,|\\^|@)|\\|&|&>>|;;?&|\\[\\[ -v|\\[-\\d]|^set -\\w*u\\w*o";
+        String ofLinux = "\\b(setsid|nproc|timeout|readlink -f|sed -i|stat -c|xargs -r)\\b";
+        assertThat(Files.readAllLines(Shell.ROOT.resolve(script)))
+                .filteredOn(Pattern.compile(ofLaterBash + "|" + ofLinux).asPredicate())
+                .isEmpty();
+    }
+
+    @Test
+    void aJdkThatIsNoneIsNamedInOneLine() throws Exception {
+        Shell.Result result =
+                shell.with("LOGRAFT_JAVA_HOME", directory.toString()).run(TIMEOUT, LAUNCHER, "--version");
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err())
+                .isEqualTo("error: INVALID_CONFIG: LOGRAFT_JAVA_HOME=" + directory
+                        + " is not a JDK of version 25 or later\n");
+    }
+
+    @Test
+    void theStartUpCacheHasNoMachineCodeWhichAnOlderProcessorCouldNotRun() throws Exception {
+        assumeTrue(StartCaches.ARE_MADE, "only packaged jars have caches");
+        String look = "-XX:AOTMode=on -XX:+AOTAdapterCaching -Xlog:aot+codecache+init";
+        assertThat(shell.with("LOGRAFT_JAVA_OPTS", look)
+                        .run(TIMEOUT, LAUNCHER, "--version")
+                        .orFail())
+                .contains("AOT Code Cache is empty");
+    }
+
+    @Test
+    void aContainerHasUtf8AndAllStandardStreams() throws Exception {
+        assertThat(container("echo \"$LC_ALL\"", "topic list").orFail()).isEqualTo("C.UTF-8\n");
+        assertThat(container("readlink /proc/self/fd/0 /proc/self/fd/2", "topic list <&- 2>&-")
+                        .orFail())
+                .isEqualTo("/dev/null\n/dev/null\n");
+    }
+
+    @Test
+    void aContainerHasKafkasCommands() throws Exception {
+        Path link =
+                Files.createSymbolicLink(directory.resolve("kafka-topics.sh"), Shell.ROOT.resolve("docker/lograft"));
+        assertThat(image("echo \"$@\"", link + " --list --bootstrap-server localhost:9092")
+                        .orFail())
+                .endsWith(
+                        " io.lograft.cli.kafka.KafkaTools kafka-topics.sh --list --bootstrap-server localhost:9092\n");
+    }
+
+    @Test
+    void theImagesDefaultsGiveWayToTheVariablesOfAComposeFile() throws Exception {
+        assertThat(listenersAfter("KAFKA_LISTENERS=PLAINTEXT://:29092", ""))
+                .isEqualTo("| PLAINTEXT://:29092,grpc://:7400,http://:7402,registry://:8081");
+        assertThat(listenersAfter("KAFKA_ADVERTISED_LISTENERS=INSIDE://kafka:29092,HOST://localhost:9092", ""))
+                .isEqualTo("| INSIDE://:29092,HOST://:9092,grpc://:7400,http://:7402,registry://:8081");
+    }
+
+    @Test
+    void theImageKeepsItsDefaultsIfTheBrokerWillIgnoreKafkasVariables() throws Exception {
+        String kafkas = "KAFKA_LISTENERS=PLAINTEXT://:29092";
+        String kept = IMAGE_LISTENERS + " |";
+        assertThat(listenersAfter(kafkas + " LOGRAFT_KAFKA_VARIABLES_ENABLE=false", ""))
+                .isEqualTo(kept);
+        assertThat(listenersAfter(kafkas + " LOGRAFT_ADVERTISED_ADDRESS=broker-1:7400", ""))
+                .isEqualTo(kept);
+        assertThat(listenersAfter(kafkas, "-c broker.properties")).isEqualTo(kept);
+
+        Files.createFile(directory.resolve("meta.properties"));
+        assertThat(listenersAfter(kafkas, "")).as("data of an older version").isEqualTo(kept);
+        Files.createFile(directory.resolve(".kafka-variables"));
+        assertThat(listenersAfter(kafkas, "")).as("data of this version").startsWith("| PLAINTEXT://:29092");
+    }
+
+    /** The listeners that the image hands to a broker: in Lograft's form, then a bar, then in Kafka's form. */
+    private String listenersAfter(String variables, String options) throws Exception {
+        String defaults = "LOGRAFT_LISTENERS=" + IMAGE_LISTENERS + " LOGRAFT_LOG_DIRS=" + directory;
+        return image(
+                        "echo \"$LOGRAFT_LISTENERS | $KAFKA_CFG_LISTENERS\"",
+                        "-c '" + defaults + " " + variables + " sh docker/lograft broker start " + options + "'")
+                .orFail()
+                .strip();
+    }
+
+    private Shell.Result container(String script, String line) throws Exception {
+        return image(script, "docker/lograft " + line);
+    }
+
+    /** Runs a command of the image with a Java that is this script. */
+    private Shell.Result image(String script, String line) throws Exception {
+        Path bin = Files.createDirectories(directory.resolve("bin"));
+        Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\n" + script + "\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        return Shell.inRoot()
+                .with("PATH", bin + ":" + System.getenv("PATH"))
+                .with("LC_ALL", "POSIX")
+                .run(TIMEOUT, "sh", "-c", "sh " + line);
+    }
+
+    @Test
+    void exitStatusAndErrorLineOfTheCommandComeThrough() throws Exception {
+        Shell.Result usage = shell.run(TIMEOUT, LAUNCHER, "no-such-noun");
+        assertThat(usage.status()).isEqualTo(2);
+        assertThat(usage.err()).startsWith("error: USAGE: ");
+        Shell.Result config = shell.run(TIMEOUT, LAUNCHER, "broker", "start", "--set", "flush.mode=never");
+        assertThat(config.status()).isEqualTo(1);
+        assertThat(config.err())
+                .startsWith("error: INVALID_CONFIG: flush.mode=never")
+                .hasLineCount(1);
+        assertThat(shell.run(TIMEOUT, LAUNCHER, "broker", "start", "--help").orFail())
+                .contains("--daemon");
+    }
+
+    @Test
+    void startsWithWhateverItIsGiven() throws Exception {
+        // Arguments are UTF-8 in any locale, also one that is not installed.
+        for (String locale : new String[] {"C", "xx_XX.UTF-8"}) {
+            assertThat(shell.with("LC_ALL", locale)
+                            .run(TIMEOUT, LAUNCHER, "größe→")
+                            .err())
+                    .contains("'größe→'");
+        }
+        assertThat(runInShell("sh " + LAUNCHER + " --version").orFail()).startsWith("lograft ");
+        assertThat(runInShell(LAUNCHER + " partition reassign execute --file - <&-")
+                        .err())
+                .as("closed standard input is an empty one")
+                .contains("line 1 column 1");
+        Shell.Result closed = runInShell(LAUNCHER + " --version >&-");
+        assertThat(closed.status()).isEqualTo(1);
+        assertThat(closed.err()).startsWith("error: OUTPUT: cannot write the output: ");
+        assertThat(runInShell(LAUNCHER + " --help | true").err()).isEmpty();
+    }
+
+    @Test
+    void anotherCollectorTakesThePlaceOfOurs() throws Exception {
+        assertThat(shell.with("LOGRAFT_JAVA_OPTS", "-XX:+UseG1GC")
+                        .run(TIMEOUT, LAUNCHER, "--version")
+                        .orFail())
+                .startsWith("lograft ");
+        assertThat(image("echo \"$@\"", "-c 'LOGRAFT_HEAP_OPTS=-XX:+UseZGC sh docker/lograft broker start'")
+                        .orFail())
+                .contains("UseZGC")
+                .doesNotContain("UseSerialGC");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, -Xmx512m -XX:+UseSerialGC",
+        "1, 512, -Xmx256m -XX:+UseSerialGC",
+        "1, 1024, -Xmx512m -XX:+UseSerialGC",
+        "2, 24576, -Xmx1024m -XX:+UseSerialGC",
+        "16, 8192, -Xmx1024m -XX:+UseSerialGC",
+        "4, 16384, -Xmx2048m -XX:+UseG1GC",
+        "16, 65536, -Xmx8192m -XX:+UseG1GC",
+        "96, 786432, -Xmx8192m -XX:+UseG1GC"
+    })
+    void heapAndCollectorFitTheMachine(String cores, String memoryMib, String expected) throws Exception {
+        String line = ". bin/jvm-options; options_for $0 $1; echo $heap_options $collector_option";
+        assertThat(Shell.inRoot()
+                        .run(TIMEOUT, "sh", "-c", line, cores, memoryMib)
+                        .orFail())
+                .isEqualTo("-Xms32m " + expected + "\n");
+    }
+
+    @Test
+    void theLimitsOfAContainerCountWhereTheyAreBelowTheMachine() throws Exception {
+        Files.writeString(directory.resolve("cpu.max"), "50000 100000\n");
+        Files.writeString(directory.resolve("memory.max"), (300 << 20) + "\n");
+        Files.writeString(Files.createDirectory(directory.resolve("service")).resolve("memory.max"), "max\n");
+        String line =
+                ". bin/jvm-options; count_cores; count_memory; keep_to_limits $0 /service; echo $cores $memory_mib";
+        assertThat(Shell.inRoot()
+                        .run(TIMEOUT, "sh", "-c", line, directory.toString())
+                        .orFail())
+                .isEqualTo("1 300\n");
+    }
+
+    @Test
+    void aCommandThatMovesRecordsHasItsHeapBehindOtherOptions() throws Exception {
+        Shell telling = shell.with("LOGRAFT_JAVA_OPTS", "-XX:+PrintCommandLineFlags");
+        assertThat(telling.run(TIMEOUT, LAUNCHER, "-b", "localhost:1", "--output=json", "perf", "--help")
+                        .orFail())
+                .contains("MaxHeapSize=" + (1 << 30));
+        assertThat(telling.run(TIMEOUT, LAUNCHER, "--security", "perf", "topic", "--help")
+                        .orFail())
+                .contains("MaxHeapSize=" + (256 << 20));
+    }
+
+    private Shell.Result runInShell(String line) throws Exception {
+        return shell.run(TIMEOUT, "bash", "-c", line);
+    }
+}

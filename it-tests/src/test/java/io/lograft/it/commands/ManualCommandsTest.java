@@ -1,0 +1,112 @@
+package io.lograft.it.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.it.commands.ManualReader.Step;
+import io.lograft.it.fixtures.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the {@code sh} blocks of the README and of the start and operations pages. A {@code bash} block needs other machines or
+ * the reader's own values, so {@code DocumentedCommandsTest} only parses it.
+ */
+@Tag("commands")
+@Timeout(value = 15, unit = TimeUnit.MINUTES) // A command in this JVM may never end, as "cluster top" without --once.
+class ManualCommandsTest {
+    private static final String QUICKSTART = "docs/start/quickstart.md";
+    private static final String SECURITY = "docs/operations/security.md";
+    /** These pages destroy data and restore it. */
+    private static final List<String> RECOVERY = List.of("docs/operations/disks.md", "docs/operations/backup.md");
+
+    @TempDir
+    Path directory;
+
+    private ManualReader reader;
+
+    @BeforeEach
+    void openAShell() throws IOException {
+        reader = new ManualReader(directory);
+    }
+
+    @AfterEach
+    void stopTheBrokers() throws Exception {
+        for (String cluster : List.of("data/local", "data/quickstart")) {
+            if (Files.exists(directory.resolve(cluster))) {
+                reader.type("bin/lograft local stop --dir " + cluster);
+            }
+        }
+    }
+
+    @Test
+    void theRecordOfTheReadmeSurvivesANewDiskAndEveryRestore() throws Exception {
+        // The first block has the quickstart, which the other test runs, and the tests themselves.
+        List<Step> readme = ManualReader.steps("README.md").stream()
+                .dropWhile(step -> !step.line().contains("local start"))
+                .toList();
+        followUpToTheStop(readme);
+
+        for (String page : RECOVERY) {
+            follow(page);
+            assertThat(reader.type("bin/lograft consume orders --from-beginning --until-end")
+                            .orFail())
+                    .as("after " + page)
+                    .isEqualTo("two coffees\n");
+        }
+        reader.follow(readme.getLast());
+    }
+
+    @Test
+    void theOperationsPagesWorkOnTheClusterOfTheQuickstart() throws Exception {
+        List<Step> quickstart = ManualReader.steps(QUICKSTART);
+        followUpToTheStop(quickstart);
+
+        List<String> pages = otherPages();
+        assertThat(pages).contains("docs/operations/upgrade.md").endsWith(SECURITY);
+        for (String page : pages) {
+            follow(page);
+        }
+        reader.follow(quickstart.getLast());
+    }
+
+    /** Leaves out the last step, which stops the cluster, because the next pages need the cluster. */
+    private void followUpToTheStop(List<Step> steps) throws Exception {
+        assertThat(steps.getLast().line()).isEqualTo("bin/lograft local stop");
+        for (Step step : steps.subList(0, steps.size() - 1)) {
+            reader.follow(step);
+        }
+    }
+
+    private void follow(String page) throws Exception {
+        reader.awaitHealth();
+        for (Step step : ManualReader.steps(page)) {
+            reader.follow(step);
+        }
+    }
+
+    /** The security page is last, because it makes the cluster require certificates. */
+    private static List<String> otherPages() throws IOException {
+        List<String> pages = new ArrayList<>();
+        for (String folder : List.of("docs/start", "docs/operations")) {
+            try (Stream<Path> files = Files.list(Shell.ROOT.resolve(folder))) {
+                files.map(file -> folder + "/" + file.getFileName())
+                        .filter(page -> page.endsWith(".md") && !page.equals(QUICKSTART) && !RECOVERY.contains(page))
+                        .forEach(pages::add);
+            }
+        }
+        pages.sort(Comparator.<String, Boolean>comparing(SECURITY::equals).thenComparing(Object::toString));
+        return pages;
+    }
+}

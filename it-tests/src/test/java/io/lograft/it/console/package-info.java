@@ -1,0 +1,2 @@
+/** The web console in a real browser. */
+package io.lograft.it.console;

@@ -1,0 +1,92 @@
+package io.lograft.it.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the steps of {@code docs/operations/damage.md} for a partition whose only replica has lost its journal. */
+@Tag("faults")
+class JournalRescueTest {
+    private static final String TOPIC = "orders";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<Integer> BROKER = List.of(1);
+
+    @RegisterExtension
+    final ClusterProcesses brokers = new ClusterProcesses(1);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theRecordsThatTheSegmentHoldsAreServedAgain() throws Exception {
+        brokers.start(directory);
+        Path logs = brokers.logDirectory(1);
+        Path partition = logs.resolve(TOPIC + "-0");
+        writeAndAwaitCheckpoint(logs, "a", "b", "c");
+        brokers.kill(BROKER);
+        Path segment = fileIn(partition, ".log");
+        Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), (int) Files.size(segment) - 1));
+        Files.delete(fileIn(logs, ".journal"));
+        brokers.restart(BROKER);
+        Eventually.holds(
+                PATIENCE, "the broker keeps the files", () -> brokers.said(1).contains("damaged files are kept"));
+        assertThat(brokers.said(1)).contains("relies on this journal");
+
+        brokers.stop(BROKER);
+        Files.delete(fileIn(partition, ".journaled"));
+        assertThat(lograft("log", "dump", "--verify", partition.toString()).status())
+                .isNotZero();
+        Files.delete(logs.resolve("recovery-point-offset-checkpoint"));
+        Files.delete(logs.resolve("replication-offset-checkpoint"));
+        brokers.restart(BROKER);
+        lograft("topic", "elect-leader", TOPIC, "--partition", "0", "--unclean").orFail();
+
+        assertThat(lograft("consume", TOPIC, "--from-beginning", "--until-end").orFail())
+                .isEqualTo("a\nb\n");
+    }
+
+    private void writeAndAwaitCheckpoint(Path logs, String... values) {
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap());
+                Producer producer = cluster.producer()) {
+            cluster.admin().createTopic(NewTopic.of(TOPIC).withPartitions(1));
+            for (String value : values) {
+                producer.send(ProducerRecord.of(TOPIC, value)).join();
+            }
+        }
+        Path checkpoint = logs.resolve("recovery-point-offset-checkpoint");
+        Eventually.holds(
+                PATIENCE,
+                "a checkpoint covers the records",
+                () -> Files.exists(checkpoint)
+                        && Files.readAllLines(checkpoint).contains(TOPIC + " 0 " + values.length));
+    }
+
+    private Shell.Result lograft(String... arguments) throws Exception {
+        return Shell.lograft(brokers.bootstrap(), "", arguments);
+    }
+
+    private static Path fileIn(Path folder, String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.toString().endsWith(suffix))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+}

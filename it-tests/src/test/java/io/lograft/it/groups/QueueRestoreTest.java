@@ -1,0 +1,164 @@
+package io.lograft.it.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a queue, its dead letters and its redrives keep when a topic or the whole cluster is restored. */
+@Tag("groups")
+class QueueRestoreTest {
+    private static final String TIERED = " -p 1 -c remote.storage.enable=true -c remote.upload.interval.ms=1000";
+
+    @RegisterExtension
+    final ClusterProcesses first = new ClusterProcesses(1);
+
+    @RegisterExtension
+    final ClusterProcesses second = new ClusterProcesses(1);
+
+    private final Operator operator = new Operator(first);
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void start() throws IOException {
+        Files.createDirectory(directory.resolve("bucket"));
+        start(first, "first");
+        operator.runs("topic create jobs" + TIERED);
+        operator.runs("queue create mail --topic jobs --attempts 1");
+    }
+
+    private void start(ClusterProcesses cluster, String name) throws IOException {
+        cluster.start(
+                directory.resolve(name),
+                "remote.storage.url=" + url(),
+                "remote.storage.backup.interval.ms=1000",
+                "offsets.topic.num.partitions=1",
+                // The position of redrives is restored only if it was saved together with the whole queue.
+                "share.coordinator.state.topic.num.partitions=1");
+    }
+
+    private String url() {
+        return "file://" + directory.resolve("bucket");
+    }
+
+    @Test
+    void lettersAndThePositionOfRedrivesSurviveTheLossOfTheCluster() throws IOException {
+        fail("redriven");
+        assertThat(operator.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
+        assertThat(work(operator)).containsExactly("redriven");
+        operator.runs("group delete mail.redrive");
+        fail("dead");
+        awaitUpload("jobs", 2);
+        awaitUpload("dlq.mail", 2);
+        Eventually.holds(
+                Operator.WAIT,
+                "the queue is backed up, and the group is not",
+                () -> saved("queues").equals(List.of(1L, 2L)) && saved("groups").isEmpty());
+        first.kill(List.of(1));
+
+        start(second, "second");
+        Operator restored = new Operator(second);
+        assertThat(restored.runs("cluster restore --execute --from " + url())).doesNotContain("goes back");
+
+        assertThat(restored.runs("consume dlq.mail --until-end").lines()).containsExactly("redriven", "dead");
+        assertThat(restored.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
+        assertThat(work(restored)).containsExactly("dead");
+    }
+
+    @Test
+    void lettersWaitForTheirDeletedTopicAndTheQueuesStateGoesWithTheQueue() {
+        fail("dead");
+        awaitUpload("jobs", 1);
+        operator.runs("topic delete jobs");
+        operator.runs("topic create jobs -p 1");
+        write("later");
+        assertThat(work(operator)).containsExactly("later");
+        assertThat(operator.runs("queue redrive mail"))
+                .contains("0 records", "1 dead letter was left for a later redrive");
+
+        operator.runs("topic restore jobs --as old-jobs");
+        assertThat(operator.runs("queue redrive mail")).isEqualTo("1 record was offered again\n");
+        operator.runs("queue alter mail --add-topic old-jobs");
+        assertThat(work(operator)).containsExactly("dead");
+
+        operator.runs("topic delete old-jobs");
+        operator.runs("queue delete mail");
+        operator.runs("topic restore old-jobs");
+        operator.runs("queue create mail --topic old-jobs");
+        assertThat(work(operator)).containsExactly("dead");
+    }
+
+    private void fail(String value) {
+        write(value);
+        operator.runs("queue work mail --until-empty -- false");
+    }
+
+    private static List<String> work(Operator cluster) {
+        return cluster.runs("queue work mail --until-empty -- sh -c", "cat; echo")
+                .lines()
+                .toList();
+    }
+
+    private void write(String value) {
+        try (Lograft cluster = Lograft.connect(first.bootstrap());
+                Producer producer = cluster.producer()) {
+            producer.send(ProducerRecord.of("jobs", value)).join();
+        }
+    }
+
+    private void awaitUpload(String topic, long endOffset) {
+        try (Lograft cluster = Lograft.connect(first.bootstrap())) {
+            Eventually.holds(
+                    Operator.WAIT,
+                    topic + " is uploaded",
+                    () -> cluster.admin()
+                                    .storage()
+                                    .status(topic)
+                                    .topics()
+                                    .getFirst()
+                                    .partitions()
+                                    .getFirst()
+                                    .remote()
+                                    .end()
+                            == endOffset);
+        }
+    }
+
+    /** The offsets in the newest backup of each shard, in ascending order. */
+    private List<Long> saved(String kind) throws IOException, StoreException {
+        Map<Path, Path> newest = new HashMap<>();
+        try (Stream<Path> files = Files.walk(directory.resolve("bucket"))) {
+            files.filter(file -> file.toString().matches(".*/backup/" + kind + "/.*\\.backup"))
+                    .sorted()
+                    .forEach(file -> newest.put(file.getParent(), file));
+        }
+        List<Long> offsets = new ArrayList<>();
+        for (Path file : newest.values()) {
+            OffsetsBackup.decode(kind, Files.readAllBytes(file))
+                    .offsets()
+                    .forEach(saved -> offsets.add(saved.offset()));
+        }
+        return offsets.stream().sorted().toList();
+    }
+}

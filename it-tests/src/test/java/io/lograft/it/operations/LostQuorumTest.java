@@ -1,0 +1,160 @@
+package io.lograft.it.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.Producer;
+import io.lograft.client.ProducerRecord;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.OrderedStories;
+import io.lograft.it.fixtures.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster that has lost its metadata quorum comes back by the steps of docs/operations/backup.md, with every
+ * acknowledged record.
+ */
+@Tag("operations")
+@OrderedStories
+class LostQuorumTest {
+    private final ClusterProcesses brokers = new ClusterProcesses(4);
+    private final Operator operator = new Operator(brokers);
+
+    @RegisterExtension
+    final AfterEachCallback brokersOutput = brokers::showOutputIfFailed;
+
+    private Path directory;
+
+    @BeforeAll
+    void start(@TempDir Path root) throws IOException {
+        directory = root;
+        brokers.startSome(List.of(1, 2, 3), directory, "offsets.topic.num.partitions=1");
+    }
+
+    @AfterAll
+    void stop() {
+        brokers.end();
+    }
+
+    @Test
+    @Order(1)
+    void theClusterComesBackFromAnOldBackup() throws IOException {
+        String backup = directory.resolve("backup").toString();
+        operator.runs("topic create orders -p 3 -r 3");
+        write("orders", 0, 30);
+        operator.runs("group reset-offsets billing --topic orders:1 --to-offset 4");
+        operator.runs("metadata save", backup);
+
+        // The backup takes broker 1 for in sync, and knows nothing of the second topic and the fourth broker.
+        brokers.stop(List.of(1));
+        write("orders", 30, 60);
+        brokers.restart(List.of(4));
+        operator.runs("topic create later -p 3 -r 1");
+        write("later", 0, 9);
+        assertThat(onBroker(1, "metadata restore --execute " + backup).err())
+                .contains("UNSAFE_CHANGE: broker 2 still runs");
+        brokers.kill(List.of(2, 3, 4));
+        loseMetadata(1, 2, 3);
+
+        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 2 topics", "nothing was changed");
+        assertThat(brokers.metadataDirectory(1)).doesNotExist();
+        onBroker(1, "metadata restore --execute " + backup).orFail();
+        brokers.restart(List.of(1));
+        assertThat(operator.tries("metadata resume").err()).contains("UNSAFE_CHANGE", "broker 2,3");
+        brokers.restart(List.of(2, 3, 4));
+        resumeWithVoters(2, 3);
+        write("orders", 60, 90);
+        assertHas("orders", 90);
+        operator.runs("kafka import", unclaimed(2), unclaimed(3), unclaimed(4));
+        operator.runs("broker decommission 4");
+    }
+
+    @Test
+    @Order(2)
+    void theClusterComesBackFromItsLastVoter() throws IOException {
+        brokers.kill(brokers.ids());
+        loseMetadata(1, 2);
+        assertThat(onBroker(1, "metadata recover").err()).contains("has no metadata");
+        onBroker(3, "metadata recover --execute").orFail();
+        brokers.restart(List.of(1, 2, 3));
+        operator.runs("broker forget 4");
+        resumeWithVoters(1, 2);
+        brokers.kill(List.of(3));
+        write("orders", 90, 120);
+        assertHas("orders", 120);
+        assertHas("later", 9);
+        operator.sees("group describe billing", "orders +1 +4 +40 ");
+    }
+
+    @Test
+    @Order(3)
+    void aVoterThatLostItsDirectoryIsReplaced() throws IOException {
+        loseMetadata(3);
+        brokers.restart(List.of(3));
+        operator.sees("cluster health", "voter 3 runs with a new metadata directory");
+        assertThat(operator.runs("metadata replace-voter 3")).contains("was replaced");
+        assertThat(operator.runs("metadata replace-voter 3")).contains("nothing was changed");
+        operator.awaitsHealth();
+    }
+
+    private void resumeWithVoters(int first, int second) {
+        assertThat(operator.tries("cluster health").err()).contains("lograft metadata resume");
+        operator.sees("metadata resume", "leaders were elected");
+        operator.sees("cluster health", "the metadata quorum has 1 of 3 voters");
+        operator.runs("metadata add-voter " + first);
+        operator.sees("cluster health", "2 of 3 voters.*: broker " + second + " does not vote");
+        operator.runs("metadata add-voter " + second);
+        operator.awaitsHealth();
+    }
+
+    private String unclaimed(int id) throws IOException {
+        try (Stream<Path> kept = Files.list(brokers.logDirectory(id).resolve("unclaimed"))) {
+            return kept.findFirst().orElseThrow().toString();
+        }
+    }
+
+    private Shell.Result onBroker(int id, String line) {
+        return operator.tries(line, brokers.sets(id).toArray(String[]::new));
+    }
+
+    private void loseMetadata(int... ids) throws IOException {
+        for (int id : ids) {
+            Files.move(
+                    brokers.metadataDirectory(id),
+                    Files.createTempDirectory(directory, "lost").resolve("metadata"));
+        }
+    }
+
+    /** By a new producer each time, whose id must not be one from before the loss. */
+    private void write(String topic, int from, int to) {
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            Producer producer = cluster.producer();
+            IntStream.range(from, to)
+                    .forEach(i -> producer.send(ProducerRecord.of(topic, Integer.toString(i))
+                                    .withPartition(i % 3))
+                            .join());
+        }
+    }
+
+    private void assertHas(String topic, int count) {
+        assertThat(operator.runs("consume --from-beginning --until-end", topic)
+                        .lines()
+                        .map(Integer::valueOf))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.range(0, count).boxed().toList());
+    }
+}
