@@ -76,7 +76,7 @@ public final class CoordinatorRuntime<C extends ShardCore<Q, A>, Q, A> implement
     public void added(PartitionRuntime partition) {
         if (partition.internalTopic().equals(Optional.of(kind.topic()))) {
             int number = partition.id().partition();
-            EventLoop loop = loops.loopFor(number);
+            EventLoop loop = loops.loopForKey(number);
             CoordinatorShard<C, Q, A> shard = new CoordinatorShard<>(
                     kind,
                     ShardPartition.of(partition),

@@ -7,6 +7,8 @@ import java.util.function.Function;
 
 /** A fixed number of event loops; objects that must stay together are pinned to one of them by a hash. */
 public final class EventLoopGroup implements AutoCloseable {
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     private final List<EventLoop> loops;
 
     /** Starts {@code count} loops, each with a mailbox of {@code tasksMax}. */
@@ -22,9 +24,19 @@ public final class EventLoopGroup implements AutoCloseable {
         this.loops = List.copyOf(started);
     }
 
-    /** The loop for a key with this hash; always the same one. */
-    public EventLoop loopFor(int hash) {
-        return loops.get(Math.floorMod(hash, loops.size()));
+    /** Consecutive numbers get the loops in turn. */
+    public EventLoop loopFor(int number) {
+        return loops.get(Math.floorMod(number, loops.size()));
+    }
+
+    /**
+     * Always the same loop for equal keys. The hash is mixed, because keys come in strides: one of three brokers leads
+     * every third partition, and those would share a third of 3, 15 or 63 loops.
+     */
+    public EventLoop loopForKey(Object key) {
+        long mixed = key.hashCode() * GOLDEN_RATIO;
+        mixed = (mixed ^ (mixed >>> 32)) * GOLDEN_RATIO;
+        return loopFor((int) (mixed >>> 32));
     }
 
     public List<EventLoop> all() {

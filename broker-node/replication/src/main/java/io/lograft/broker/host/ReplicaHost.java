@@ -238,7 +238,7 @@ public final class ReplicaHost {
                                     log,
                                     port -> new PartitionReplica(
                                             port, setup.settings().replica(), highWatermark, firstNumber)),
-                    contexts.get(setup.loops().loopFor(spec.id().hashCode())),
+                    contexts.get(setup.loops().loopForKey(spec.id())),
                     ports);
             registry.add(runtime);
             running.put(spec.id(), runtime);

@@ -20,6 +20,6 @@ record QueueContext(
         QueueLeaders.TopicAdditions additions) {
 
     EventLoop loopOf(String queue) {
-        return local.loops().loopFor(queue.hashCode());
+        return local.loops().loopForKey(queue);
     }
 }

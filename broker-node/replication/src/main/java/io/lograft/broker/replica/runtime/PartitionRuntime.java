@@ -307,10 +307,18 @@ public final class PartitionRuntime {
             case ReplicaEffect.ToPeer toPeer -> peerEffects.execute(toPeer);
             case ReplicaEffect.OfTransaction ofTransaction -> transactionEffects.execute(ofTransaction);
             case ReplicaEffect.ToClient toClient -> requests.execute(toClient);
-            case ReplicaEffect.HighWatermarkChanged changed -> hasViewChanged = true;
+            case ReplicaEffect.HighWatermarkChanged changed -> highWatermarkChanged();
             case ReplicaEffect.ToController toController -> tellController(toController);
         }
         return null;
+    }
+
+    /** A leader's answers follow this effect, and may leave on another thread before the turn ends. */
+    private void highWatermarkChanged() {
+        hasViewChanged = true;
+        if (replica.isLeader()) {
+            view = presentView();
+        }
     }
 
     private void tellController(ReplicaEffect.ToController effect) {
@@ -345,21 +353,25 @@ public final class PartitionRuntime {
             hasFailed = true;
             requests.failed(replica.failure().get());
         }
+        ReadView now = presentView();
+        if (hasViewChanged || !now.equals(view)) {
+            view = now;
+            hasViewChanged = false;
+            watchers.forEach(Runnable::run);
+        }
+    }
+
+    private ReadView presentView() {
         int epoch =
                 replica.configuration().map(PartitionConfiguration::leaderEpoch).orElse(-1);
         long highWatermark = replica.highWatermark();
-        ReadView now = new ReadView(
+        return new ReadView(
                 role(),
                 epoch,
                 highWatermark,
                 log.firstOffset(),
                 log.lastStableOffset(highWatermark),
                 replica.readReplicas());
-        if (hasViewChanged || !now.equals(view)) {
-            view = now;
-            hasViewChanged = false;
-            watchers.forEach(Runnable::run);
-        }
     }
 
     private ReadView.Role role() {
