@@ -1,2 +1,2 @@
-/** The metadata of access control: rules, passwords, roles, blocks and quotas; and the lobby of a port. Pure. */
+/** The metadata of access control: rules, passwords, roles, blocks and quotas; and pending connections. Pure. */
 package io.lograft.access;

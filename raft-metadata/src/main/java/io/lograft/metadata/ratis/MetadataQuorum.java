@@ -106,13 +106,13 @@ public final class MetadataQuorum implements AutoCloseable {
                 directory.storeDir(), listeners.committed(), leadership::checkSoon, new Failures());
         RaftProperties properties = QuorumProperties.of(config, directory.raftDir());
         Parameters parameters = new Parameters();
-        VoterLobby lobby = new VoterLobby();
+        VoterAdmission admission = new VoterAdmission();
         GrpcServices.Customizer port = (builder, types) -> requests.customize(builder, types)
                 .channelFactory(PacedAccepts::newPort)
-                .protocolNegotiator(lobby.before(InternalProtocolNegotiators.serverPlaintext()))
-                .intercept(lobby);
+                .protocolNegotiator(admission.before(InternalProtocolNegotiators.serverPlaintext()))
+                .intercept(admission);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
-        config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, port, lobby));
+        config.tls().ifPresent(tls -> new VoterGate(tls).install(parameters, port, admission));
         this.server = RaftServer.newBuilder()
                 .setServerId(QuorumGroup.peerId(self))
                 .setGroup(group)

@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketCh
 
 /**
  * Pauses the Raft port while its workers are behind. Ratis accepts connections on a thread of its own, which could use up
- * the process's descriptors before a worker has shown them to the {@link VoterLobby}. Owned by: the accepting thread.
+ * the process's descriptors before a worker has shown them to the {@link VoterAdmission}. Owned by: the accepting thread.
  */
 final class PacedAccepts extends ChannelInboundHandlerAdapter {
     private static final int UNSEEN_MAX = 8;

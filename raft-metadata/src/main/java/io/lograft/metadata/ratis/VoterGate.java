@@ -58,14 +58,14 @@ final class VoterGate extends ServerTransportFilter implements ServerInterceptor
     }
 
     /** Puts the gate in front of the other interceptors of requests. */
-    void install(Parameters parameters, GrpcServices.Customizer inner, VoterLobby lobby) {
+    void install(Parameters parameters, GrpcServices.Customizer inner, VoterAdmission admission) {
         if (tls.dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config);
         }
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) -> inner.customize(builder, types)
-                        .protocolNegotiator(lobby.before(new EitherWay()))
+                        .protocolNegotiator(admission.before(new EitherWay()))
                         .addTransportFilter(this)
                         .intercept(this));
     }

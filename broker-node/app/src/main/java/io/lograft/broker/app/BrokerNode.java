@@ -198,8 +198,8 @@ public final class BrokerNode implements AutoCloseable {
         gauges.ofMetadata(controller);
         OwnClients ownClients = new OwnClients(
                 this::ownAddress, security.credentials(), config.operations().rack());
-        ReadBudget readBudget = new ReadBudget(transport.doors().budgets());
-        logService = new LogServiceApi(ownClients, transport.doors().budgets(), readBudget, fatal);
+        ReadBudget readBudget = new ReadBudget(transport.admission().budgets());
+        logService = new LogServiceApi(ownClients, transport.admission().budgets(), readBudget, fatal);
         serviceParts = new NodeServices.Parts(
                 config,
                 new SettingSources(config.brokerId(), reading.settings()),

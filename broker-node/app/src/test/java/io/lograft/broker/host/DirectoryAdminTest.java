@@ -11,7 +11,7 @@ import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.log.io.OpenFiles;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.Ports;
 import io.lograft.broker.replica.runtime.UnansweredProposals;
@@ -58,19 +58,19 @@ final class DirectoryAdminTest {
         storages = LogStorages.open(SELF, LocalDisk.of(List.of(root), new OpenFiles(64)));
         EventLoop loop = loops.all().get(0);
         PartitionRegistry registry = new PartitionRegistry();
-        DiskRoom room = new DiskRoom();
+        DiskBudget diskBudget = new DiskBudget();
         Ports ports = new Ports(
                 new ReplicationServer(() -> "cluster", registry),
                 new LeaderConnections(loop, null, registry, ReplicateRequest.Hello::getDefaultInstance),
                 new UnansweredProposals(reason -> {}),
                 storage,
                 new CollectedFailures(broken::add),
-                room,
+                diskBudget,
                 BrokerMetrics.NONE);
         LogStorage only = storages.opened().get(0);
         ReplicaHost replicas = new ReplicaHost(only.directory(), BareHost.setup(loops, storage), registry, ports);
         DirectoryHosts hosts = new DirectoryHosts(loop, storages, broken::add);
-        hosts.add(new DirectoryHosts.Host(only, replicas, room));
+        hosts.add(new DirectoryHosts.Host(only, replicas, diskBudget));
         return new DirectoryAdmin(storages, hosts, null);
     }
 

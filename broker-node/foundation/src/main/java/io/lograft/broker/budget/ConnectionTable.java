@@ -1,6 +1,6 @@
 package io.lograft.broker.budget;
 
-import io.lograft.access.Lobby;
+import io.lograft.access.PendingConnections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,7 +14,7 @@ import java.util.Set;
 
 /**
  * Decides which connections a broker keeps. Clients, brokers and probes come to the same port and cannot be told apart
- * when they connect, so every connection is accepted into a {@link Lobby}. The limits for clients apply when it signs
+ * when they connect, so every connection is accepted into {@link PendingConnections}. The limits for clients apply when it signs
  * in. Brokers' connections are not subject to them, but those without a certificate have a limit of their own.
  *
  * <p>If all places are taken and one tenant has more than half of them, its newest connection gives way to another
@@ -34,42 +34,42 @@ public final class ConnectionTable<C> {
     private record Client(String address, Tenant tenant) {}
 
     private final ConnectionConfig config;
-    private final ConnectionRoom room;
-    private final Lobby<C> lobby = new Lobby<>();
-    private final Lobby<C> http = new Lobby<>();
+    private final ConnectionLimits limits;
+    private final PendingConnections<C> pending = new PendingConnections<>();
+    private final PendingConnections<C> http = new PendingConnections<>();
     private final Map<C, Client> clients = new HashMap<>();
     private final Map<String, Integer> countByAddress = new HashMap<>();
     private final Map<Tenant, SequencedSet<C>> byTenant = new HashMap<>();
     private final Set<C> brokers = new HashSet<>();
     /** Those of the brokers that have shown no certificate. */
-    private final Lobby<C> unverified = new Lobby<>();
+    private final PendingConnections<C> unverified = new PendingConnections<>();
 
     private final Set<C> carried = new HashSet<>();
 
-    public ConnectionTable(ConnectionConfig config, ConnectionRoom room) {
+    public ConnectionTable(ConnectionConfig config, ConnectionLimits limits) {
         this.config = config;
-        this.room = room;
+        this.limits = limits;
     }
 
     /** A connection to a port that brokers use too. Returns the connections that make room for it. */
     public List<Closing<C>> arrive(C connection, String address) {
         List<Closing<C>> closings = new ArrayList<>();
-        lobby.add(connection, address);
-        if (lobby.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
-            closings.add(tooManyOf(address, lobby.evictOf(address)));
+        pending.add(connection, address);
+        if (pending.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
+            closings.add(tooManyOf(address, pending.evictOf(address)));
         }
-        while (lobby.size() > Math.clamp(room.descriptors() - settledDescriptors(), 1, room.newMax())) {
+        while (pending.size() > Math.clamp(limits.descriptors() - settledDescriptors(), 1, limits.newMax())) {
             closings.add(new Closing<>(
-                    lobby.evict(),
+                    pending.evict(),
                     Limit.NEW_CONNECTIONS,
-                    "closed the oldest of " + (lobby.size() + 1) + " connections that have not signed in"));
+                    "closed the oldest of " + (pending.size() + 1) + " connections that have not signed in"));
         }
         return closings;
     }
 
     /** A connection to a port for clients only, where an address at its limit is refused at once, as by Kafka. */
     public List<Closing<C>> arriveAsClient(C connection, String address) {
-        return countByAddress.getOrDefault(address, 0) + lobby.sizeOf(address) >= config.maxOf(address)
+        return countByAddress.getOrDefault(address, 0) + pending.sizeOf(address) >= config.maxOf(address)
                 ? List.of(tooManyOf(address, connection))
                 : arrive(connection, address);
     }
@@ -80,30 +80,30 @@ public final class ConnectionTable<C> {
         if (http.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
             return List.of(tooManyOf(address, http.evictOf(address)));
         }
-        return http.size() > room.httpMax()
+        return http.size() > limits.httpMax()
                 ? List.of(new Closing<>(
                         http.evict(),
                         Limit.HTTP_CONNECTIONS,
-                        "closed the oldest of more than " + room.httpMax() + " HTTP connections"))
+                        "closed the oldest of more than " + limits.httpMax() + " HTTP connections"))
                 : List.of();
     }
 
     /** A client has signed in. Returns its own connection if that is refused, or another that gives way to it. */
     public Optional<Closing<C>> signIn(C connection, String address, Tenant tenant) {
-        if (!lobby.contains(connection)) {
+        if (!pending.contains(connection)) {
             return Optional.empty();
         }
         if (countByAddress.getOrDefault(address, 0) >= config.maxOf(address)) {
             return Optional.of(tooManyOf(address, connection));
         }
-        boolean isFull =
-                clients.size() >= room.clientsMax() || settledDescriptors() >= room.descriptors() - room.reserve();
+        boolean isFull = clients.size() >= limits.clientsMax()
+                || settledDescriptors() >= limits.descriptors() - limits.reserve();
         Optional<C> displaced = isFull ? newestOfMajority(tenant) : Optional.empty();
         String full = "this broker has " + clients.size() + " connections of clients and takes no more";
         if (isFull && displaced.isEmpty()) {
             return Optional.of(new Closing<>(connection, Limit.CONNECTIONS, full));
         }
-        lobby.remove(connection);
+        pending.remove(connection);
         displaced.ifPresent(this::remove);
         clients.put(connection, new Client(address, tenant));
         countByAddress.merge(address, 1, Integer::sum);
@@ -133,7 +133,7 @@ public final class ConnectionTable<C> {
      * to give way. Refusing the new one would let clients that make this claim lock real brokers out.
      */
     public Optional<Closing<C>> makeRoomForUnverified() {
-        if (unverified.size() == 0 || (unverified.size() < room.unverifiedMax() && hasReserve())) {
+        if (unverified.size() == 0 || (unverified.size() < limits.unverifiedMax() && hasReserve())) {
             return Optional.empty();
         }
         String why = "closed the oldest of " + unverified.size() + " connections that claim to be a broker's";
@@ -151,12 +151,12 @@ public final class ConnectionTable<C> {
     }
 
     private boolean hasReserve() {
-        return settledDescriptors() < room.descriptors() - NEW_OF_ADDRESS_MIN;
+        return settledDescriptors() < limits.descriptors() - NEW_OF_ADDRESS_MIN;
     }
 
     /** The connection is carried to the gRPC port. It arrives there again, and is judged as that connection. */
     public void carry(C connection) {
-        if (lobby.remove(connection)) {
+        if (pending.remove(connection)) {
             carried.add(connection);
         }
     }
@@ -166,7 +166,7 @@ public final class ConnectionTable<C> {
         Client client = clients.remove(connection);
         if (client == null) {
             unverified.remove(connection);
-            return lobby.remove(connection)
+            return pending.remove(connection)
                     || http.remove(connection)
                     || brokers.remove(connection)
                     || carried.remove(connection);
@@ -178,7 +178,7 @@ public final class ConnectionTable<C> {
     }
 
     private long settledDescriptors() {
-        return clients.size() + brokers.size() + (ConnectionRoom.CARRIED_DESCRIPTORS - 1L) * carried.size();
+        return clients.size() + brokers.size() + (ConnectionLimits.CARRIED_DESCRIPTORS - 1L) * carried.size();
     }
 
     private Closing<C> tooManyOf(String address, C connection) {
@@ -192,6 +192,6 @@ public final class ConnectionTable<C> {
     public record Census(int clients, int brokers, int notSignedIn, int http) {}
 
     public Census census() {
-        return new Census(clients.size(), brokers.size(), lobby.size(), http.size());
+        return new Census(clients.size(), brokers.size(), pending.size(), http.size());
     }
 }

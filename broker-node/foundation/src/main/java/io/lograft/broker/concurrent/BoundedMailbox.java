@@ -3,7 +3,7 @@ package io.lograft.broker.concurrent;
 import java.util.ArrayDeque;
 
 /**
- * The queue in front of an event loop. Several threads put, one thread takes. Two doors: {@link #offer} is for new work
+ * The queue in front of an event loop. Several threads put, one thread takes. There are two ways in: {@link #offer} is for new work
  * from outside and refuses when the mailbox is full; {@link #put} is for a task that follows from work already accepted
  * (a finished flush, a broken stream) and is never refused, since its amount is bounded by that work.
  */

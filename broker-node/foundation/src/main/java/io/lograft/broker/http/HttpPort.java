@@ -30,7 +30,7 @@ public final class HttpPort implements AutoCloseable {
             connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             tls.ifPresent(present -> connection.pipeline().addLast(present.forHttp()));
             HttpConnection.serve(connection, routes, threads);
-            transport.doors().enterHttp(connection);
+            transport.admission().acceptHttp(connection);
         });
     }
 

@@ -19,7 +19,7 @@ public final class Routes {
 
     private final Map<String, Map<String, Handler>> byPathAndMethod = new HashMap<>();
     private Handler otherwise = request -> WebResponse.line(404, "not found");
-    private BodyRoom bodies = new BodyRoom(BodyRoom.SMALL_BYTES_MAX);
+    private BodyBudget bodies = new BodyBudget(BodyBudget.SMALL_BYTES_MAX);
 
     /** Adds a route for GET and HEAD. */
     public Routes get(String path, Handler handler) {
@@ -43,11 +43,11 @@ public final class Routes {
 
     /** Raises the limit of a request's body. */
     public Routes takingBodiesUpTo(int bytesMax) {
-        bodies = new BodyRoom(bytesMax);
+        bodies = new BodyBudget(bytesMax);
         return this;
     }
 
-    BodyRoom bodies() {
+    BodyBudget bodies() {
         return bodies;
     }
 

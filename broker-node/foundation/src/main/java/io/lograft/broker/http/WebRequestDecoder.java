@@ -51,20 +51,20 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     /** A request that cannot be served, and after which the connection is closed. */
     record Unreadable(WebResponse refusal) implements Arrival {}
 
-    private final BodyRoom room;
+    private final BodyBudget budget;
     private boolean hasLargePlace;
     private HttpRequest head;
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private long bodyBytes;
     private int headerCount;
 
-    WebRequestDecoder(BodyRoom room) {
+    WebRequestDecoder(BodyBudget budget) {
         super(new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
                 // A request that is typed by hand has no carriage returns.
                 .setStrictLineParsing(false));
-        this.room = room;
+        this.budget = budget;
     }
 
     @Override
@@ -120,11 +120,11 @@ final class WebRequestDecoder extends HttpRequestDecoder {
 
     /** Once a piece is left out, so are all after it. */
     private boolean hasRoom(int pieceBytes) {
-        if (bodyBytes > room.bytesMax() || body.size() + (long) pieceBytes != bodyBytes) {
+        if (bodyBytes > budget.bytesMax() || body.size() + (long) pieceBytes != bodyBytes) {
             return false;
         }
-        if (bodyBytes > BodyRoom.SMALL_BYTES_MAX && !hasLargePlace) {
-            hasLargePlace = room.largePlaces().tryAcquire();
+        if (bodyBytes > BodyBudget.SMALL_BYTES_MAX && !hasLargePlace) {
+            hasLargePlace = budget.largePlaces().tryAcquire();
             return hasLargePlace;
         }
         return true;
@@ -133,7 +133,7 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     private void leaveLargePlace() {
         if (hasLargePlace) {
             hasLargePlace = false;
-            room.largePlaces().release();
+            budget.largePlaces().release();
         }
     }
 
@@ -144,8 +144,8 @@ final class WebRequestDecoder extends HttpRequestDecoder {
     }
 
     private Arrival finish(Channel connection) {
-        if (bodyBytes > room.bytesMax()) {
-            return new Unreadable(WebResponse.line(413, "a request's body may have " + room.bytesMax() + " bytes"));
+        if (bodyBytes > budget.bytesMax()) {
+            return new Unreadable(WebResponse.line(413, "a request's body may have " + budget.bytesMax() + " bytes"));
         }
         if (bodyBytes != body.size()) {
             return new Unreadable(WebResponse.line(503, "too many large requests are arriving; try again"));

@@ -49,29 +49,29 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
 
     private final Http2ConnectionHandler http2;
     private final Http2Connection.PropertyKey key;
-    private final Doors doors;
+    private final ConnectionAdmission admission;
     private final Duration lookInterval;
     /** These five are set by the first call. */
     private ChannelHandlerContext context;
 
-    private Seat seat;
+    private ConnectionPermit permit;
     private Pool.Lease calls;
     private Pool.Lease ordinary;
     private Pool.Lease large;
     private boolean isLookDue;
     private boolean hasLargeFrames;
 
-    private ArrivingRequests(Http2ConnectionHandler http2, Doors doors, Duration lookInterval) {
+    private ArrivingRequests(Http2ConnectionHandler http2, ConnectionAdmission admission, Duration lookInterval) {
         super(http2.decoder().frameListener());
         this.http2 = http2;
         this.key = http2.connection().newKey();
-        this.doors = doors;
+        this.admission = admission;
         this.lookInterval = lookInterval;
     }
 
     /** Puts a listener in front of gRPC's own. */
-    static void watch(Http2ConnectionHandler http2, Doors doors, Duration lookInterval) {
-        ArrivingRequests requests = new ArrivingRequests(http2, doors, lookInterval);
+    static void watch(Http2ConnectionHandler http2, ConnectionAdmission admission, Duration lookInterval) {
+        ArrivingRequests requests = new ArrivingRequests(http2, admission, lookInterval);
         http2.decoder().frameListener(requests);
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
@@ -103,10 +103,10 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
 
     private void begin(ChannelHandlerContext first) {
         context = first;
-        seat = Seat.of(first.channel()).orElseThrow();
-        calls = seat.lease(doors.budgets().openCalls());
-        ordinary = seat.lease(doors.budgets().ordinaryRequests());
-        large = seat.lease(doors.budgets().largeRequests());
+        permit = ConnectionPermit.of(first.channel()).orElseThrow();
+        calls = permit.lease(admission.budgets().openCalls());
+        ordinary = permit.lease(admission.budgets().ordinaryRequests());
+        large = permit.lease(admission.budgets().largeRequests());
     }
 
     private boolean admits(Http2Stream stream, Http2Headers headers) throws Http2Exception {
@@ -119,7 +119,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
                     + header.getKey().length();
         }
         if (!calls.tryTake(bytes)) {
-            refuse(stream, Limit.OPEN_CALLS, seat.tenant() + " has too many calls open at this broker");
+            refuse(stream, Limit.OPEN_CALLS, permit.tenant() + " has too many calls open at this broker");
             return false;
         }
         call.callBytes = bytes;
@@ -138,7 +138,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
         if (call == null || call.isOver) {
             return data.readableBytes() + padding;
         }
-        if (seat.isExempt()) {
+        if (permit.isExempt()) {
             return super.onDataRead(reading, streamId, data, padding, isEnd);
         }
         call.progress.read(data);
@@ -152,14 +152,14 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     }
 
     private void offerLargeFrames() {
-        if (seat.isBroker()) {
+        if (permit.isBroker()) {
             hasLargeFrames = true;
             calls.take(Http2Tuning.FRAME_BYTES_MAX);
-        } else if (seat.isSettled() && doors.largeFrames().tryAcquire()) {
+        } else if (permit.isSettled() && admission.largeFrames().tryAcquire()) {
             hasLargeFrames = true;
             context.channel()
                     .closeFuture()
-                    .addListener(closed -> doors.largeFrames().release());
+                    .addListener(closed -> admission.largeFrames().release());
         }
         if (hasLargeFrames) {
             Http2Tuning.allowLargeFrames(context.channel());
@@ -185,11 +185,11 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
                 return;
             }
         }
-        refuse(stream, Limit.REQUEST_MEMORY, "this broker has no memory for more requests of " + seat.tenant());
+        refuse(stream, Limit.REQUEST_MEMORY, "this broker has no memory for more requests of " + permit.tenant());
     }
 
     private void lookSoon() {
-        if (!isLookDue && !seat.isExempt()) {
+        if (!isLookDue && !permit.isExempt()) {
             isLookDue = true;
             context.executor().schedule(this::lookAtAll, lookInterval.toNanos(), TimeUnit.NANOSECONDS);
         }
@@ -209,14 +209,14 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     }
 
     private void lookAt(Http2Stream stream, Call call) throws Http2Exception {
-        if (call == null || call.isOver || seat.isExempt()) {
+        if (call == null || call.isOver || permit.isExempt()) {
             return;
         }
-        if (call.progress.look(unreadBytes(stream)) > LOOKS_MAX && !stream.isTrailersSent() && !seat.isBroker()) {
+        if (call.progress.look(unreadBytes(stream)) > LOOKS_MAX && !stream.isTrailersSent() && !permit.isBroker()) {
             refuse(
                     stream,
                     Limit.REQUEST_TIME,
-                    "a request of " + seat.tenant() + " did not arrive within " + LOOKS_MAX + " s");
+                    "a request of " + permit.tenant() + " did not arrive within " + LOOKS_MAX + " s");
             return;
         }
         charge(stream, call);
@@ -227,7 +227,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
 
     private void refuse(Http2Stream stream, Limit limit, String why) throws Http2Exception {
         release(stream.getProperty(key));
-        String message = doors.budgets().refusals().refuse(limit, why);
+        String message = admission.budgets().refusals().refuse(limit, why);
         // Trailers would wait behind responses that the client does not read.
         boolean canTell =
                 !stream.isTrailersSent() && !http2.encoder().flowController().hasFlowControlled(stream);

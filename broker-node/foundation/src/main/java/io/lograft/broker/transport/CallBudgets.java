@@ -49,9 +49,13 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
     private static final int UNVERIFIED_RESPONSES_MIN = 8;
 
     private record Place(
-            Seat seat, Pool.Lease requests, Pool.Lease responses, Pool.Lease watches, Pool.Lease relayed) {}
+            ConnectionPermit permit,
+            Pool.Lease requests,
+            Pool.Lease responses,
+            Pool.Lease watches,
+            Pool.Lease relayed) {}
 
-    private final Doors doors;
+    private final ConnectionAdmission admission;
     private final Budgets budgets;
     /**
      * Brokers fetch for the simple API, the console and relayed clients. Each of their connections has a share of this
@@ -59,15 +63,15 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
      */
     private final Pool fetchesOfBrokers;
 
-    public CallBudgets(Doors doors) {
-        this.doors = doors;
-        this.budgets = doors.budgets();
+    public CallBudgets(ConnectionAdmission admission) {
+        this.admission = admission;
+        this.budgets = admission.budgets();
         this.fetchesOfBrokers = new Pool(MemoryUse.FETCHES_OF_BROKERS.bytesOfThisProcess());
     }
 
-    /** The seat of a call's connection; empty if the server has no budgets. */
-    public static Optional<Seat> seatOf(ServerCall<?, ?> call) {
-        return Optional.ofNullable(call.getAttributes().get(PLACE)).map(Place::seat);
+    /** The permit of a call's connection; empty if the server has no budgets. */
+    public static Optional<ConnectionPermit> permitOf(ServerCall<?, ?> call) {
+        return Optional.ofNullable(call.getAttributes().get(PLACE)).map(Place::permit);
     }
 
     /** For a relayed call; empty if it has one response only, or if the server has no budgets. */
@@ -78,9 +82,9 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                         .serverSendsOneMessage())
                 .map(place -> new RelayWindow(
                         place.relayed(),
-                        place.seat().tenant(),
-                        place.seat().doors().budgets().refusals(),
-                        task -> place.seat()
+                        place.permit().tenant(),
+                        place.permit().admission().budgets().refusals(),
+                        task -> place.permit()
                                 .channel()
                                 .eventLoop()
                                 .schedule(task, RelayWindow.GRACE_MS, TimeUnit.MILLISECONDS)));
@@ -88,14 +92,15 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        return doors.seatAt(
+        return admission
+                .permitAt(
                         connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))
-                .map(seat -> new Place(
-                        seat,
-                        seat.lease(budgets.queuedRequests()),
-                        seat.lease(budgets.responses()),
-                        seat.lease(budgets.metadataWatches()),
-                        seat.lease(budgets.relayedResponses())))
+                .map(permit -> new Place(
+                        permit,
+                        permit.lease(budgets.queuedRequests()),
+                        permit.lease(budgets.responses()),
+                        permit.lease(budgets.metadataWatches()),
+                        permit.lease(budgets.relayedResponses())))
                 .map(place -> connection.toBuilder().set(PLACE, place).build())
                 .orElse(connection);
     }
@@ -109,26 +114,27 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         if (place == null
                 || ReplicationServiceGrpc.SERVICE_NAME.equals(
                         call.getMethodDescriptor().getServiceName())
-                || (place.seat().isExempt() && !method.endsWith("/Fetch"))) {
+                || (place.permit().isExempt() && !method.endsWith("/Fetch"))) {
             return next.startCall(call, headers);
         }
-        if (place.seat().isBroker() && method.endsWith("/Fetch")) {
+        if (place.permit().isBroker() && method.endsWith("/Fetch")) {
             Pool.Lease responses = fetchesOfBrokers.lease(
-                    new Tenant(place.seat().channel().id().asShortText()));
+                    new Tenant(place.permit().channel().id().asShortText()));
             Counted<Q, R> fetch = new Counted<>(
                     call,
-                    new Place(place.seat(), place.requests(), responses, place.watches(), place.relayed()),
+                    new Place(place.permit(), place.requests(), responses, place.watches(), place.relayed()),
                     method);
             return fetch.listenWith(next.startCall(fetch, headers), responses::close);
         }
         boolean isWatch = method.endsWith("/WatchMetadata");
         // A client that is not known yet may be a broker at the same address.
-        if (place.seat().isSettled()
+        if (place.permit().isSettled()
                 && !place.responses().hasRoom(-budgets.responses().shareMax() / TOLERANCE_PARTS)) {
-            return refuse(call, Limit.RESPONSE_MEMORY, place.seat().tenant() + " leaves too many responses unread");
+            return refuse(call, Limit.RESPONSE_MEMORY, place.permit().tenant() + " leaves too many responses unread");
         }
         if (isWatch && !place.watches().tryTake(1)) {
-            return refuse(call, Limit.METADATA_WATCHES, place.seat().tenant() + " has too many clients at this broker");
+            return refuse(
+                    call, Limit.METADATA_WATCHES, place.permit().tenant() + " has too many clients at this broker");
         }
         Counted<Q, R> counted = new Counted<>(call, place, method);
         return counted.listenWith(
@@ -160,7 +166,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         private final boolean isUnary;
         private final boolean givesRecords;
         /** False for a broker's fetch, whose responses count in a pool for such fetches. */
-        private final boolean isOfSeat;
+        private final boolean isOfPermit;
         /**
          * The simple API counts its requests itself, because its work outlives a cancelled call. A relayed request
          * counts here, because it reaches the other broker over a connection without limits.
@@ -176,7 +182,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         private Counted(ServerCall<Q, R> call, Place place, String method) {
             super(call);
             this.place = place;
-            this.isOfSeat = place.equals(call.getAttributes().get(PLACE));
+            this.isOfPermit = place.equals(call.getAttributes().get(PLACE));
             this.isUnary = call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
             this.givesRecords = GIVING_RECORDS.contains(method.substring(method.lastIndexOf('/') + 1));
             MethodDescriptor<?, ?> served = RelayRegistry.served(call.getMethodDescriptor());
@@ -187,11 +193,11 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
         @Override
         public void sendMessage(R message) {
             int bytes = countedBytes(message);
-            if (isOfSeat && place.seat().isBroker()) {
+            if (isOfPermit && place.permit().isBroker()) {
                 bytes = (int) Math.min(bytes, budgets.unverifiedBytesMax() / UNVERIFIED_RESPONSES_MIN);
             }
             if (isUnary && givesRecords && bytes > 0 && !place.responses().hasRoom(bytes)) {
-                refuse(this, Limit.RESPONSE_MEMORY, place.seat().tenant() + " leaves too many responses unread");
+                refuse(this, Limit.RESPONSE_MEMORY, place.permit().tenant() + " leaves too many responses unread");
                 return;
             }
             super.sendMessage(message);
@@ -228,7 +234,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                 return true;
             }
             if (isRetryDue.compareAndSet(false, true)) {
-                place.seat().channel().eventLoop().schedule(this::retry, RETRY_MS, TimeUnit.MILLISECONDS);
+                place.permit().channel().eventLoop().schedule(this::retry, RETRY_MS, TimeUnit.MILLISECONDS);
             }
             return false;
         }
@@ -255,7 +261,7 @@ public final class CallBudgets extends ServerTransportFilter implements ServerIn
                         refuse(
                                 Counted.this,
                                 Limit.QUEUED_REQUESTS,
-                                "too many requests of " + place.seat().tenant() + " wait at this broker");
+                                "too many requests of " + place.permit().tenant() + " wait at this broker");
                     }
                 }
 

@@ -62,7 +62,7 @@ public final class GrpcDetour extends ChannelInboundHandlerAdapter {
             pipeline.toMap().values().stream()
                     .filter(handler -> handler != this && !(handler instanceof SslHandler))
                     .forEach(pipeline::remove);
-            Seat.of(context.channel()).ifPresent(Seat::carried);
+            ConnectionPermit.of(context.channel()).ifPresent(ConnectionPermit::carried);
             pipeline.addLast(new TcpProxy(proxiedAddresses, grpc, signedIn));
         }
         pipeline.remove(this);

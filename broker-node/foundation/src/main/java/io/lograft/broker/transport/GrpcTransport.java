@@ -74,7 +74,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     private final Optional<BrokerTls> tls;
     private final UnaryOperator<NettyChannelBuilder> dialling;
-    private final Doors doors;
+    private final ConnectionAdmission admission;
     private final Duration lookInterval;
     private final ProxiedAddresses proxiedAddresses = new ProxiedAddresses();
     private final EventLoopGroup eventLoops;
@@ -84,16 +84,16 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     /** Starts {@code threads} network threads: epoll where the platform has it. */
     public GrpcTransport(int threads) {
-        this(threads, Doors.unconfigured(), ArrivingRequests.LOOK_INTERVAL);
+        this(threads, ConnectionAdmission.unconfigured(), ArrivingRequests.LOOK_INTERVAL);
     }
 
-    GrpcTransport(int threads, Doors doors, Duration lookInterval) {
-        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, doors, lookInterval);
+    GrpcTransport(int threads, ConnectionAdmission admission, Duration lookInterval) {
+        this(threads, Optional.empty(), NettyChannelBuilder::usePlaintext, admission, lookInterval);
     }
 
     /** The same for a broker that says who it is: by TLS where it demands that of others, else by a header. */
     public static GrpcTransport of(
-            int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls, Doors doors) {
+            int threads, BrokerId self, SecurityMode mode, Optional<BrokerTls> tls, ConnectionAdmission admission) {
         Metadata word = new Metadata();
         word.put(CallHeaders.PLAINTEXT_BROKER, self.toString());
         return new GrpcTransport(
@@ -102,7 +102,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
                 channel -> mode == SecurityMode.REQUIRED
                         ? channel.sslContext(tls.orElseThrow().dialling())
                         : channel.usePlaintext().intercept(MetadataUtils.newAttachHeadersInterceptor(word)),
-                doors,
+                admission,
                 ArrivingRequests.LOOK_INTERVAL);
     }
 
@@ -110,9 +110,9 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
             int threads,
             Optional<BrokerTls> tls,
             UnaryOperator<NettyChannelBuilder> dialling,
-            Doors doors,
+            ConnectionAdmission admission,
             Duration lookInterval) {
-        this.doors = doors;
+        this.admission = admission;
         this.lookInterval = lookInterval;
         this.tls = tls;
         this.dialling = dialling;
@@ -153,8 +153,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     /** A builder for a server that listens at the address. */
     public NettyServerBuilder server(InetSocketAddress address) {
         NettyServerBuilder builder =
-                Http2Tuning.applyTo(NettyServerBuilder.forAddress(address), serverSockets, this::seatOnceRegistered);
-        Duration idleMax = doors.config().idleMax();
+                Http2Tuning.applyTo(NettyServerBuilder.forAddress(address), serverSockets, this::admitOnceRegistered);
+        Duration idleMax = admission.config().idleMax();
         if (idleMax.isPositive()) {
             builder.maxConnectionIdle(idleMax.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -170,11 +170,11 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    private void seatOnceRegistered(Channel accepted) {
+    private void admitOnceRegistered(Channel accepted) {
         accepted.pipeline().addLast(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel connection) {
-                doors.enterGrpc(connection);
+                admission.acceptGrpc(connection);
             }
         });
     }
@@ -189,7 +189,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
             @Override
             public ChannelHandler newHandler(GrpcHttp2ConnectionHandler calls) {
                 SilentClients.watch(calls, lookInterval);
-                ArrivingRequests.watch(calls, doors, lookInterval);
+                ArrivingRequests.watch(calls, admission, lookInterval);
                 return next.newHandler(calls);
             }
 
@@ -200,8 +200,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         };
     }
 
-    public Doors doors() {
-        return doors;
+    public ConnectionAdmission admission() {
+        return admission;
     }
 
     /** For a server that speaks another protocol than gRPC, on the same threads. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class ConnectionTableTest {
     private static final String HERE = "10.0.0.1";
     private static final String THERE = "10.0.0.2";
-    private static final ConnectionRoom ROOM = new ConnectionRoom(100, 40, 10, 50, 20);
+    private static final ConnectionLimits ROOM = new ConnectionLimits(100, 40, 10, 50, 20);
 
     private ConnectionTable<String> table = new ConnectionTable<>(ConnectionConfig.DEFAULT, ROOM);
 
@@ -139,10 +139,10 @@ final class ConnectionTableTest {
 
     @Test
     void theDefaultLimitSuitsTheHeapAndAConfiguredOneMayExceedIt() {
-        assertThat(ConnectionRoom.of(1 << 20, 256 << 20, ConnectionConfig.UNLIMITED)
+        assertThat(ConnectionLimits.of(1 << 20, 256 << 20, ConnectionConfig.UNLIMITED)
                         .clientsMax())
                 .isEqualTo(4_096);
-        assertThat(ConnectionRoom.of(1 << 20, 256 << 20, 9_000).clientsMax()).isEqualTo(9_000);
+        assertThat(ConnectionLimits.of(1 << 20, 256 << 20, 9_000).clientsMax()).isEqualTo(9_000);
     }
 
     @Test

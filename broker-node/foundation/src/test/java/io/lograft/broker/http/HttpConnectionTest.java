@@ -80,17 +80,17 @@ final class HttpConnectionTest {
                 .startsWith("HTTP/1.1 100");
         assertThat(ask("2\r\nab\r\n")).isEmpty();
         assertThat(ask("1\r\nc\r\n0\r\n\r\n")).endsWith("body abc\n");
-        assertThat(ask(post(BodyRoom.SMALL_BYTES_MAX))).startsWith("HTTP/1.1 200");
-        assertThat(ask(post(BodyRoom.SMALL_BYTES_MAX + 1))).startsWith("HTTP/1.1 413");
+        assertThat(ask(post(BodyBudget.SMALL_BYTES_MAX))).startsWith("HTTP/1.1 200");
+        assertThat(ask(post(BodyBudget.SMALL_BYTES_MAX + 1))).startsWith("HTTP/1.1 413");
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
     void onlyAFewLargeBodiesArriveAtATime() {
-        BodyRoom room = new BodyRoom(1 << 20, new Semaphore(1));
-        String request = post(BodyRoom.SMALL_BYTES_MAX + 2);
-        EmbeddedChannel slow = new EmbeddedChannel(new WebRequestDecoder(room));
-        EmbeddedChannel second = new EmbeddedChannel(new WebRequestDecoder(room));
+        BodyBudget budget = new BodyBudget(1 << 20, new Semaphore(1));
+        String request = post(BodyBudget.SMALL_BYTES_MAX + 2);
+        EmbeddedChannel slow = new EmbeddedChannel(new WebRequestDecoder(budget));
+        EmbeddedChannel second = new EmbeddedChannel(new WebRequestDecoder(budget));
 
         slow.writeInbound(Unpooled.copiedBuffer(request.substring(0, request.length() - 1), StandardCharsets.UTF_8));
         second.writeInbound(Unpooled.copiedBuffer(request, StandardCharsets.UTF_8));
@@ -102,7 +102,7 @@ final class HttpConnectionTest {
                         refused -> assertThat(refused.refusal().status()).isEqualTo(503));
         slow.finishAndReleaseAll();
         second.finishAndReleaseAll();
-        assertThat(room.largePlaces().availablePermits()).isOne();
+        assertThat(budget.largePlaces().availablePermits()).isOne();
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.ConnectionConfig;
-import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.LimitCounts;
 import io.lograft.broker.budget.Pool;
 import io.lograft.proto.v1.LogServiceGrpc;
@@ -41,10 +41,10 @@ final class SilentClientsTest {
         Pool ample = new Pool(8 << 20);
         Budgets budgets =
                 new Budgets(ample, ample, ample, ample, ample, ample, ample, ample, ample, 2 << 20, new LimitCounts());
-        Doors doors =
-                new Doors(ConnectionConfig.DEFAULT, new ConnectionRoom(100, 40, 10, 10, 10), budgets, Optional.empty());
+        ConnectionAdmission admission = new ConnectionAdmission(
+                ConnectionConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 10, 10), budgets, Optional.empty());
         grpc = LoopbackGrpc.start(
-                new GrpcTransport(1, doors, Duration.ofMillis(50)), server -> server.addService(new Echo()));
+                new GrpcTransport(1, admission, Duration.ofMillis(50)), server -> server.addService(new Echo()));
         Metadata promise = new Metadata();
         promise.put(Metadata.Key.of(SilentClients.HEADER, Metadata.ASCII_STRING_MARSHALLER), "true");
         Client quiet = new Client(new Metadata());

@@ -1,7 +1,7 @@
 package io.lograft.broker.console;
 
-import io.lograft.broker.budget.SharedRoom;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class ConsoleTurns {
     private static final int PLACES = 4;
 
-    private final SharedRoom room = new SharedRoom(PLACES);
+    private final TenantByteBudget budget = new TenantByteBudget(PLACES);
     private final int placesOfRequest;
     private final Duration waitMax;
 
@@ -36,7 +36,7 @@ final class ConsoleTurns {
     /** Does the work in the user's turn; empty if that has not come in time. */
     <T> Optional<T> run(Tenant user, Supplier<T> work) {
         CountDownLatch granted = new CountDownLatch(1);
-        try (SharedRoom.Claim claim = room.claim()) {
+        try (TenantByteBudget.Claim claim = budget.claim()) {
             // If the wait cannot be cancelled, the turn has come at its last moment.
             if (!claim.take(user, placesOfRequest, granted::countDown) && !await(granted) && claim.cancel()) {
                 return Optional.empty();

@@ -1,7 +1,7 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.log.config.TailBudget;
 import io.lograft.broker.log.config.TailConfig;
-import io.lograft.broker.log.config.TailRoom;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -22,7 +22,7 @@ final class Tail {
     private static final Entry[] NO_SLOTS = new Entry[0];
 
     private final int bytesMax;
-    private final TailRoom room;
+    private final TailBudget budget;
     private Entry[] slots = NO_SLOTS;
     private int from;
     private int to;
@@ -30,7 +30,7 @@ final class Tail {
 
     Tail(TailConfig config) {
         this.bytesMax = config.bytesMax();
-        this.room = config.room();
+        this.budget = config.budget();
     }
 
     void append(Entry entry) {
@@ -54,10 +54,10 @@ final class Tail {
         if (size > bytesMax) {
             return false;
         }
-        boolean isTaken = room.take(size);
+        boolean isTaken = budget.take(size);
         while (!isTaken && from < to) {
             dropFirst();
-            isTaken = room.take(size);
+            isTaken = budget.take(size);
         }
         return isTaken;
     }
@@ -91,7 +91,7 @@ final class Tail {
     }
 
     void clear() {
-        room.giveBack(sizeBytes);
+        budget.giveBack(sizeBytes);
         slots = NO_SLOTS;
         from = 0;
         to = 0;
@@ -105,7 +105,7 @@ final class Tail {
     private void dropFirst() {
         int size = slots[from].bytes().remaining();
         sizeBytes -= size;
-        room.giveBack(size);
+        budget.giveBack(size);
         slots[from++] = null;
     }
 

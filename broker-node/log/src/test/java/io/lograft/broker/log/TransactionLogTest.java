@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.log.Compactions.Seen;
 import io.lograft.broker.log.compact.OffsetMap;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TailBudget;
 import io.lograft.broker.log.config.TailConfig;
-import io.lograft.broker.log.config.TailRoom;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.move.FutureReplicas;
 import io.lograft.broker.log.move.ReplicaCopy;
@@ -172,7 +172,7 @@ final class TransactionLogTest {
 
     @Test
     void anAbortedBatchThatCompactionHasRemovedIsNotReadFromMemory() throws IOException {
-        TailConfig lasting = new TailConfig(1 << 20, Duration.ofDays(1_000), new TailRoom(1 << 20));
+        TailConfig lasting = new TailConfig(1 << 20, Duration.ofDays(1_000), new TailBudget(1 << 20));
         harness = LogHarness.created(new FaultyFileStore(), CONFIG.withTail(lasting));
         transact(A, 1, Outcome.ABORT, "a", "aborted");
         transact(A, 2, Outcome.COMMIT, "b", "committed");

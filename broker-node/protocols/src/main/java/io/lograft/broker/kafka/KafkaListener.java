@@ -1,6 +1,6 @@
 package io.lograft.broker.kafka;
 
-import io.lograft.broker.transport.Doors;
+import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.ServerPort;
 import io.netty.bootstrap.ServerBootstrap;
@@ -34,15 +34,15 @@ public final class KafkaListener implements AutoCloseable {
             KafkaService service,
             Supplier<ChannelHandler> detours)
             throws IOException {
-        Doors doors = transport.doors();
+        ConnectionAdmission admission = transport.admission();
         ServerBootstrap bootstrap = transport
                 .plainServer()
-                .handler(doors.pacing())
+                .handler(admission.pacing())
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
         port = new ServerPort(bootstrap, address, connection -> {
-            connection.pipeline().addLast(idleWatch(doors.config().idleMax()), detours.get());
+            connection.pipeline().addLast(idleWatch(admission.config().idleMax()), detours.get());
             service.serve(connection, number);
-            doors.enterKafka(connection);
+            admission.acceptKafka(connection);
         });
     }
 

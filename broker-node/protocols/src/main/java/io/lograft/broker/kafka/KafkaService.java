@@ -298,7 +298,7 @@ public final class KafkaService {
             throw new UnreadableRequestException("a request " + call.api().name + ", which is not served here");
         }
         SignIn signIn = call.connection().signIn();
-        if (!signIn.isAwaited() && !signIn.takeSeat()) {
+        if (!signIn.isAwaited() && !signIn.admit()) {
             return;
         }
         if (SignIn.REQUESTS.contains(call.api())) {

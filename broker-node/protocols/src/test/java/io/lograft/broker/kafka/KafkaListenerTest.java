@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.ConnectionConfig;
-import io.lograft.broker.budget.ConnectionRoom;
-import io.lograft.broker.transport.Doors;
+import io.lograft.broker.budget.ConnectionLimits;
+import io.lograft.broker.transport.ConnectionAdmission;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.Map;
@@ -45,12 +45,12 @@ final class KafkaListenerTest {
     @Test
     void acceptingPausesAtTheRateAndGoesOnInTheNextSecond() {
         int unlimited = ConnectionConfig.UNLIMITED;
-        Doors doors = new Doors(
+        ConnectionAdmission admission = new ConnectionAdmission(
                 new ConnectionConfig(unlimited, unlimited, Map.of(), 2, Duration.ZERO, Duration.ZERO),
-                new ConnectionRoom(100, 40, 10, 10, 10),
+                new ConnectionLimits(100, 40, 10, 10, 10),
                 Budgets.ofThisProcess(),
                 Optional.empty());
-        EmbeddedChannel port = new EmbeddedChannel(doors.pacing());
+        EmbeddedChannel port = new EmbeddedChannel(admission.pacing());
         port.freezeTime();
 
         port.writeInbound("first");

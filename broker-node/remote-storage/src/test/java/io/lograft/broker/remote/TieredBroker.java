@@ -35,7 +35,7 @@ import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -233,7 +233,7 @@ public final class TieredBroker implements Clock {
                             UnansweredProposals.noneFails(),
                             loop,
                             new CollectedFailures(fails),
-                            new DiskRoom(),
+                            new DiskBudget(),
                             BrokerMetrics.NONE));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);

@@ -68,7 +68,7 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
         return new Directory(
                 host.storage().toString(),
                 host.id().toString(),
-                host.room().isShort() ? State.FULL : State.ONLINE,
+                host.diskBudget().isShort() ? State.FULL : State.ONLINE,
                 host.replicas().replicas().stream()
                         .collect(Collectors.toMap(
                                 PartitionRuntime::id, replica -> replica.log().sizeBytes())),

@@ -112,6 +112,6 @@ final class DirectoryChooser {
                 inSync.size(),
                 sizes.get(false),
                 0,
-                !host.room().isShort());
+                !host.diskBudget().isShort());
     }
 }

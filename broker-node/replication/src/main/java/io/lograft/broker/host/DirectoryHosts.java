@@ -3,7 +3,7 @@ package io.lograft.broker.host;
 import io.lograft.broker.cluster.LostReplicas;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.io.DiskFault;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.image.ClusterImage;
@@ -31,7 +31,7 @@ public final class DirectoryHosts {
     private static final long MARK_MS_MAX = 2_000;
 
     /** A directory with its replicas. */
-    public record Host(LogStorage storage, ReplicaHost replicas, DiskRoom room) {
+    public record Host(LogStorage storage, ReplicaHost replicas, DiskBudget diskBudget) {
         DirectoryId id() {
             return storage.directoryId();
         }
@@ -82,12 +82,12 @@ public final class DirectoryHosts {
 
     /** The directories that refuse records as their disks are full. */
     public List<Host> full() {
-        return usable().stream().filter(host -> host.room().isShort()).toList();
+        return usable().stream().filter(host -> host.diskBudget().isShort()).toList();
     }
 
     /** Keeps so many bytes of each disk from being taken by records. */
     public void withhold(long bytes) {
-        hosts.values().forEach(host -> host.room().withhold(bytes));
+        hosts.values().forEach(host -> host.diskBudget().withhold(bytes));
     }
 
     /** The replicas that this broker cannot vouch for after its start. */

@@ -119,7 +119,7 @@ public final class DirectoryMoves implements AutoCloseable {
                     ErrorCode.INVALID_REQUEST,
                     move.name() + " is in " + move.to().storage());
         }
-        if (move.to().room().isShort()) {
+        if (move.to().diskBudget().isShort()) {
             return CommandReply.refused(
                     ErrorCode.DISK_FULL, "the disk of " + move.to().storage() + " is full");
         }

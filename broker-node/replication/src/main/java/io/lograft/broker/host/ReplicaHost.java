@@ -287,8 +287,8 @@ public final class ReplicaHost {
     }
 
     private void lookForRoom() {
-        ports.room().measure(directory);
-        if (!ports.room().isShort()) {
+        ports.diskBudget().measure(directory);
+        if (!ports.diskBudget().isShort()) {
             awaitingRoom.forEach(Runnable::run);
             awaitingRoom.clear();
         } else {

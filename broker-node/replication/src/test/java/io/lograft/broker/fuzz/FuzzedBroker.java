@@ -16,7 +16,7 @@ import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -107,7 +107,7 @@ public final class FuzzedBroker implements AutoCloseable {
                         Runnable::run,
                         // Nothing that comes by the network is a fault of the disk.
                         new CollectedFailures(this::diskFailed),
-                        new DiskRoom(),
+                        new DiskBudget(),
                         BrokerMetrics.NONE,
                         coordinators));
         loop.await(host.recover(LogConfig.DEFAULTS));

@@ -13,7 +13,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -164,10 +164,10 @@ final class HostFixture implements ControllerLink, ClusterProposals {
                     this,
                     threads.workers("flush", 2),
                     replicas.failuresOf(storage.directoryId()),
-                    new DiskRoom(),
+                    new DiskBudget(),
                     BrokerMetrics.NONE);
             hosts.add(new DirectoryHosts.Host(
-                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), ports.room()));
+                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), ports.diskBudget()));
         }
         replicas.recover(LogConfig.DEFAULTS);
         hosts.onEach(storage -> storage.recordLetIn("cluster", BROKER_EPOCH));

@@ -45,7 +45,7 @@ final class SimBrokerGroups implements SimCoordination {
     private final int clientId;
     private final SimGroupClients clients;
     /** In the order in which they came, so that a seed leads to the same run every time. */
-    private final Map<ReplicaWatch, Seat> seats = new LinkedHashMap<>();
+    private final Map<ReplicaWatch, ShardSlot> slots = new LinkedHashMap<>();
 
     private final Map<Object, CompletableFuture<Void>> connections = new HashMap<>();
     /** By client: the broker that it takes for its coordinator. */
@@ -54,7 +54,7 @@ final class SimBrokerGroups implements SimCoordination {
     private long memberIds;
 
     /** A shard with its loop. */
-    private record Seat(SimulatedShard shard, Loop loop) {}
+    private record ShardSlot(SimulatedShard shard, Loop loop) {}
 
     SimBrokerGroups(SimCluster cluster, PartitionId partition, int clientId, SimGroupClients clients) {
         this.cluster = cluster;
@@ -75,16 +75,16 @@ final class SimBrokerGroups implements SimCoordination {
         ClockAgreement clocks = replica.process().member().clocks();
         Loop loop = new Loop(replica.process().threads().loop("group", clocks), clocks);
         SimulatedShard shard = new SimulatedShard(new Replica(replica, cluster.mutation()), loop, this::newCore);
-        seats.put(replica, new Seat(shard, loop));
+        slots.put(replica, new ShardSlot(shard, loop));
         replica.runtime().watch(shard::viewChanged);
         shard.viewChanged();
     }
 
     /** The replica runs no more. */
     void removed(ReplicaWatch replica) {
-        Seat seat = seats.remove(replica);
-        if (seat != null) {
-            seat.loop().execute(seat.shard()::close);
+        ShardSlot slot = slots.remove(replica);
+        if (slot != null) {
+            slot.loop().execute(slot.shard()::close);
         }
     }
 
@@ -139,8 +139,8 @@ final class SimBrokerGroups implements SimCoordination {
         Consumer<GroupReply> reply =
                 told -> cluster.network().pipe(broker, clientId).send(() -> answer.accept(told));
         ReplicaWatch replica = process.replica(partition);
-        Seat seat = replica == null ? null : seats.get(replica);
-        if (seat == null) {
+        ShardSlot slot = replica == null ? null : slots.get(replica);
+        if (slot == null) {
             reply.accept(new Refused(ErrorCode.NOT_COORDINATOR, "broker " + broker + " has no replica"));
             return;
         }
@@ -150,9 +150,9 @@ final class SimBrokerGroups implements SimCoordination {
             int epoch = cluster.partitionImage(partition)
                     .map(PartitionImage::leaderEpoch)
                     .orElse(-1);
-            seat.loop().execute(() -> seat.shard().handleAsOf(epoch, request, gone, reply));
+            slot.loop().execute(() -> slot.shard().handleAsOf(epoch, request, gone, reply));
         } else {
-            seat.loop().execute(() -> seat.shard().handle(request, gone, reply));
+            slot.loop().execute(() -> slot.shard().handle(request, gone, reply));
         }
     }
 
@@ -166,8 +166,8 @@ final class SimBrokerGroups implements SimCoordination {
 
     @Override
     public void topicsChanged() {
-        for (Seat seat : List.copyOf(seats.values())) {
-            seat.loop().execute(() -> seat.shard().topicsChanged(clients.catalog()));
+        for (ShardSlot slot : List.copyOf(slots.values())) {
+            slot.loop().execute(() -> slot.shard().topicsChanged(clients.catalog()));
         }
     }
 
@@ -186,11 +186,11 @@ final class SimBrokerGroups implements SimCoordination {
                 .map(image -> cluster.process(image.leader()))
                 .orElse(null);
         ReplicaWatch replica = process == null ? null : process.replica(partition);
-        Seat seat = replica == null ? null : seats.get(replica);
+        ShardSlot slot = replica == null ? null : slots.get(replica);
         List<Collection<GroupOverview>> known = new ArrayList<>();
-        if (seat != null) {
+        if (slot != null) {
             // Answered at once, or not at all while it loads.
-            seat.shard().list(known::add);
+            slot.shard().list(known::add);
         }
         return known.stream()
                 .flatMap(Collection::stream)

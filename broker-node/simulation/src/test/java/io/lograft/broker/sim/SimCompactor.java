@@ -137,7 +137,7 @@ final class SimCompactor {
 
         @Override
         public void takeRoom(int bytes) throws IOException {
-            if (!partition.storage().diskRoom().takeForCompaction(bytes)) {
+            if (!partition.storage().diskBudget().takeForCompaction(bytes)) {
                 throw new DiskFullException("no room in the reserve", null);
             }
         }

@@ -11,8 +11,8 @@ import io.lograft.broker.controller.SimulatedController;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.TailBudget;
 import io.lograft.broker.log.config.TailConfig;
-import io.lograft.broker.log.config.TailRoom;
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -124,7 +124,7 @@ public final class SimProcess implements SimThreads.Processor {
         LogConfig log = LogConfig.DEFAULTS
                 .withSegmentBytes(2_048)
                 .withIndexIntervalBytes(256)
-                .withTail(new TailConfig(TAIL_BYTES_MAX, TailConfig.DEFAULTS.age(), new TailRoom(2 * TAIL_BYTES_MAX)))
+                .withTail(new TailConfig(TAIL_BYTES_MAX, TailConfig.DEFAULTS.age(), new TailBudget(2 * TAIL_BYTES_MAX)))
                 .withCleanup(cluster.cleanup());
         SessionConfig session = new SessionConfig(
                 brokerId(),

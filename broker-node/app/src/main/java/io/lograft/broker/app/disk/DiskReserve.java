@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Room on a disk that is kept by a file, {@code .reserve}, and given back when others have filled the disk: with it the
  * broker can start, record its registration and write its metadata, and its checkpoints. Records never use it: they are
- * refused long before ({@code DiskRoom}), so only another program can fill the disk to its end. Used by one thread at a
+ * refused long before ({@code DiskBudget}), so only another program can fill the disk to its end. Used by one thread at a
  * time.
  */
 public final class DiskReserve {

@@ -4,7 +4,7 @@ import io.lograft.broker.budget.ConnectionTable.Census;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.metrics.MicrometerMetrics;
-import io.lograft.broker.transport.Doors;
+import io.lograft.broker.transport.ConnectionAdmission;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
@@ -15,15 +15,15 @@ final class BudgetMeters {
 
     private BudgetMeters() {}
 
-    static void register(MicrometerMetrics metrics, Doors doors) {
-        KINDS.forEach(
-                (kind, count) -> metrics.register(Metric.CONNECTIONS, kind, () -> count.applyAsInt(doors.census())));
-        metrics.register(Metric.CONNECTIONS_LIMIT, () -> doors.room().clientsMax());
+    static void register(MicrometerMetrics metrics, ConnectionAdmission admission) {
+        KINDS.forEach((kind, count) ->
+                metrics.register(Metric.CONNECTIONS, kind, () -> count.applyAsInt(admission.census())));
+        metrics.register(Metric.CONNECTIONS_LIMIT, () -> admission.limits().clientsMax());
         for (Limit limit : Limit.values()) {
             metrics.register(
                     Metric.LIMIT_REFUSALS,
                     limit.label(),
-                    () -> doors.budgets().refusals().of(limit));
+                    () -> admission.budgets().refusals().of(limit));
         }
     }
 }

@@ -82,8 +82,8 @@ public final class Endpoints implements AutoCloseable {
     public void start(LeaderWaits leaderWaits, Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console)
             throws IOException {
         GrpcGate gate = security.newGate(leaderWaits);
-        CallBudgets budgets = new CallBudgets(security.transport().doors());
-        BudgetMeters.register(metrics, security.transport().doors());
+        CallBudgets budgets = new CallBudgets(security.transport().admission());
+        BudgetMeters.register(metrics, security.transport().admission());
         NettyServerBuilder builder = security.transport()
                 .server(address(network.grpc()))
                 .addTransportFilter(gate)

@@ -26,7 +26,7 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.Ports;
@@ -154,20 +154,20 @@ public final class ClusterMember {
                         settings.journal(),
                         () -> session.image().metadataVersion() >= MetadataVersion.STORED_PROCEDURES));
         for (LogStorage storage : environment.storages().opened()) {
-            DiskRoom room = new DiskRoom();
+            DiskBudget diskBudget = new DiskBudget();
             Ports ports = new Ports(
                     followers,
                     leaders,
                     proposals,
                     flushThreads,
                     replicas.failuresOf(storage.directoryId()),
-                    room,
+                    diskBudget,
                     environment.metrics(),
                     coordinatorPort);
             ReplicaHost.Setup setup = new ReplicaHost.Setup(
                     loops, threads, ofHosts, interceptors.replicas().apply(storage.directoryId()));
             hosts.add(new DirectoryHosts.Host(
-                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), room));
+                    storage, new ReplicaHost(storage.directory(), setup, registry, ports), diskBudget));
         }
     }
 

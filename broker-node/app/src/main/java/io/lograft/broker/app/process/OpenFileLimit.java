@@ -4,7 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.lograft.broker.app.config.ConfigException;
 import io.lograft.broker.app.config.StorageConfig;
 import io.lograft.broker.budget.ConnectionConfig;
-import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.log.io.OpenFiles;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
@@ -46,19 +46,20 @@ public final class OpenFileLimit {
     }
 
     /** The room that the files of logs leave to connections. */
-    public static ConnectionRoom connectionRoom(Optional<Integer> configuredFiles, int clientsMax)
+    public static ConnectionLimits connectionLimits(Optional<Integer> configuredFiles, int clientsMax)
             throws ConfigException {
         long sockets = socketsMax(configuredFiles, limit());
-        ConnectionRoom room = ConnectionRoom.of(sockets, Runtime.getRuntime().maxMemory(), clientsMax);
-        if (clientsMax != ConnectionConfig.UNLIMITED && room.clientsMax() < clientsMax) {
+        ConnectionLimits limits =
+                ConnectionLimits.of(sockets, Runtime.getRuntime().maxMemory(), clientsMax);
+        if (clientsMax != ConnectionConfig.UNLIMITED && limits.clientsMax() < clientsMax) {
             LOG.warn(
                     "max.connections={} does not fit the limit on open files; clients may have {} connections until you raise ulimit -n",
                     clientsMax,
-                    room.clientsMax());
+                    limits.clientsMax());
         } else {
-            LOG.info("clients may have up to {} connections (max.connections)", room.clientsMax());
+            LOG.info("clients may have up to {} connections (max.connections)", limits.clientsMax());
         }
-        return room;
+        return limits;
     }
 
     static long socketsMax(Optional<Integer> configuredFiles, OptionalLong limit) throws ConfigException {

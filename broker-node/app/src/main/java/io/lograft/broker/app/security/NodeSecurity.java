@@ -33,7 +33,7 @@ import io.lograft.broker.service.AccessChanges;
 import io.lograft.broker.service.CommandSubmitter;
 import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.BrokerTls;
-import io.lograft.broker.transport.Doors;
+import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.client.Credentials;
 import io.lograft.client.tls.LiveKeys;
@@ -121,12 +121,12 @@ public final class NodeSecurity implements AutoCloseable {
                         connections.failedSignInDelay().toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
         sasl = new NodeSasl(config, logins, passwordWorker);
         tls = certificates.isPresent() ? Optional.of(new BrokerTls(certificates.get(), logins)) : Optional.empty();
-        Doors doors = new Doors(
+        ConnectionAdmission admission = new ConnectionAdmission(
                 connections,
-                OpenFileLimit.connectionRoom(config.storage().openFilesMax(), connections.clientsMax()),
+                OpenFileLimit.connectionLimits(config.storage().openFilesMax(), connections.clientsMax()),
                 Budgets.ofThisProcess(),
-                gatekeeper.isEnforcing() ? Optional.of(Doors.SIGN_IN_TIME) : Optional.empty());
-        transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, doors);
+                gatekeeper.isEnforcing() ? Optional.of(ConnectionAdmission.SIGN_IN_TIME) : Optional.empty());
+        transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);
         visitors = new Visitors(config.brokerId(), logins, certificates);
         survey = new ProtectionSurvey(config, image, transport);
     }
@@ -201,7 +201,7 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     public UnreadResponses unreadResponses() {
-        return new UnreadResponses(transport.doors().budgets());
+        return new UnreadResponses(transport.admission().budgets());
     }
 
     public Visitors visitors() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.broker.app.config.ConfigException;
-import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.budget.ConnectionLimits;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -28,11 +28,11 @@ final class OpenFileLimitTest {
     @Test
     void logsAndConnectionsTogetherStayBelowTheLimit() throws ConfigException {
         for (long limit : new long[] {640, 1_024, 2_048, 20_000, 1 << 20}) {
-            ConnectionRoom room = ConnectionRoom.of(
+            ConnectionLimits limits = ConnectionLimits.of(
                     OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(limit)), 8L << 30, 1_000_000);
-            assertThat(usual(limit) + room.descriptors() + (long) room.httpMax())
+            assertThat(usual(limit) + limits.descriptors() + (long) limits.httpMax())
                     .isLessThan(limit - 256);
-            assertThat(room.clientsMax()).isBetween(128, room.descriptors() - 32);
+            assertThat(limits.clientsMax()).isBetween(128, limits.descriptors() - 32);
         }
     }
 

@@ -422,7 +422,7 @@ final class QueueCoordinationTest {
         take(worker);
         for (TransactionalCluster.Member member : cluster.members()) {
             member.disk().capacityBytes(1L << 30);
-            member.room().withhold(1L << 30);
+            member.diskBudget().withhold(1L << 30);
         }
         cluster.pass(2_000);
 
@@ -433,7 +433,7 @@ final class QueueCoordinationTest {
         assertThat(status().dying()).isEqualTo(1);
         assertThat(status().obstacle()).contains("dead letters cannot be written");
 
-        cluster.members().forEach(member -> member.room().withhold(0));
+        cluster.members().forEach(member -> member.diskBudget().withhold(0));
         assertThat(take(worker).first()).isEqualTo(1);
         assertThat(records(letters)).hasSize(1);
         assertThat(status().obstacle()).isEmpty();

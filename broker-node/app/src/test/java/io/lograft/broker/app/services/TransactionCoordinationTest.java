@@ -348,7 +348,7 @@ final class TransactionCoordinationTest {
         start();
         writeAll(0, V2);
         commitOffset(10, V2);
-        cluster.members().forEach(member -> FullDisks.fillToReserve(member.room()));
+        cluster.members().forEach(member -> FullDisks.fillToReserve(member.diskBudget()));
         assertThat(cluster.await(
                         write(partitions.getFirst(), batch(producer, 1, true), sent -> sent.inTransaction(ID, V2))))
                 .isEqualTo(ErrorCode.DISK_FULL);

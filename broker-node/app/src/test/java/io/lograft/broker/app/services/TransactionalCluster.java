@@ -33,7 +33,7 @@ import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -118,7 +118,7 @@ final class TransactionalCluster implements Clock {
             FaultyFileStore disk,
             ReplicaHost host,
             PartitionRegistry registry,
-            DiskRoom room,
+            DiskBudget diskBudget,
             GroupCoordinators groups,
             TransactionCoordinators coordinators,
             TransactionCoordination transactions,
@@ -146,7 +146,7 @@ final class TransactionalCluster implements Clock {
     private Member start(BrokerId self, FaultyFileStore disk) {
         PartitionRegistry registry = new PartitionRegistry();
         CoordinatorPort port = new CoordinatorPort();
-        DiskRoom room = new DiskRoom();
+        DiskBudget diskBudget = new DiskBudget();
         GroupCoordinators groups = new GroupCoordinators(
                 loops,
                 () -> true,
@@ -176,7 +176,7 @@ final class TransactionalCluster implements Clock {
                 new CollectedFailures(failure -> {
                     throw new AssertionError(failure);
                 }),
-                room,
+                diskBudget,
                 BrokerMetrics.NONE,
                 port);
         ReplicaHost host = new ReplicaHost(directory(disk), BareHost.setup(loops, loop), registry, ports);
@@ -187,7 +187,7 @@ final class TransactionalCluster implements Clock {
                 disk,
                 host,
                 registry,
-                room,
+                diskBudget,
                 groups,
                 coordinators,
                 new TransactionCoordination(

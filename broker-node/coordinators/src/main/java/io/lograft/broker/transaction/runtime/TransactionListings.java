@@ -1,6 +1,6 @@
 package io.lograft.broker.transaction.runtime;
 
-import io.lograft.broker.concurrent.FairRoom;
+import io.lograft.broker.concurrent.FifoByteBudget;
 import io.lograft.broker.participant.TransactionOverview;
 import io.lograft.broker.transaction.TransactionSearch;
 import io.lograft.broker.transaction.TransactionSearch.Slice;
@@ -25,7 +25,7 @@ final class TransactionListings {
     static final int SCANS_OF_A_USER_MAX = 32;
 
     private final BiFunction<TransactionSearch, String, CompletableFuture<List<Slice>>> slicesAfter;
-    private final FairRoom turn = new FairRoom(1);
+    private final FifoByteBudget turn = new FifoByteBudget(1);
     /** By user; the first of each is under way. Guarded by this object's monitor. */
     private final Map<String, ArrayDeque<Listing>> scans = new HashMap<>();
 

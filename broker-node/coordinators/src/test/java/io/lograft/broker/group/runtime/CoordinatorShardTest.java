@@ -22,7 +22,7 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -83,7 +83,7 @@ final class CoordinatorShardTest {
                             UnansweredProposals.noneFails(),
                             flushes,
                             new CollectedFailures(failures::add),
-                            new DiskRoom(),
+                            new DiskBudget(),
                             BrokerMetrics.NONE));
             made.recover(LogConfig.DEFAULTS).join();
             return made;

@@ -25,14 +25,14 @@ public final class Kerberos {
     private final String service;
     private final TicketNames names;
     private final String defaultRealm;
-    private final Desk<Step> desk;
+    private final LoginQueue<Step> queue;
     private volatile Keytab keytab;
 
     /** Throws IllegalArgumentException as {@link #use} does. Tickets are opened on the worker. */
     public Kerberos(Settings settings, Keytab first, Executor worker) {
         service = settings.service();
         names = settings.names();
-        desk = new Desk<>(worker);
+        queue = new LoginQueue<>(worker);
         use(first);
         defaultRealm =
                 settings.defaultRealm().orElseGet(() -> ownIn(first).getFirst().realm());
@@ -87,6 +87,6 @@ public final class Kerberos {
 
     /** Runs a step on the worker. No two steps share their outcome, as each ticket may be shown only once. */
     CompletableFuture<Step> check(String host, Supplier<Step> step) {
-        return desk.check(Logins.randomText(), host, step);
+        return queue.check(Logins.randomText(), host, step);
     }
 }

@@ -36,8 +36,8 @@ public final class Logins {
 
     private final Gatekeeper gatekeeper;
     private final Optional<Tokens> tokens;
-    private final Desk<Identity> forPasswords;
-    private final Desk<Identity> forTokens;
+    private final LoginQueue<Identity> forPasswords;
+    private final LoginQueue<Identity> forTokens;
     private final Executor afterFailure;
     private final byte[] secret = randomText().getBytes(StandardCharsets.UTF_8);
     /** By a keyed hash, so that the heap keeps no password. */
@@ -62,8 +62,8 @@ public final class Logins {
         this.afterFailure = afterFailure;
         this.gatekeeper = gatekeeper;
         this.tokens = tokens;
-        this.forPasswords = new Desk<>(passwordWorker);
-        this.forTokens = new Desk<>(tokenWorker);
+        this.forPasswords = new LoginQueue<>(passwordWorker);
+        this.forTokens = new LoginQueue<>(tokenWorker);
     }
 
     /** A text that cannot be guessed. */
@@ -193,13 +193,13 @@ public final class Logins {
     }
 
     private CompletableFuture<Identity> check(
-            Desk<Identity> desk, String shown, String host, Supplier<Identity> slowly) {
+            LoginQueue<Identity> queue, String shown, String host, Supplier<Identity> slowly) {
         String key = HexFormat.of().formatHex(Scram.SHA_256.hmac(secret, shown));
         Optional<Identity> known = remembered(key, host);
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return desk.check(key, host, () -> remember(key, slowly.get())).thenApply(who -> who.at(host));
+        return queue.check(key, host, () -> remember(key, slowly.get())).thenApply(who -> who.at(host));
     }
 
     private Optional<Identity> remembered(String key, String host) {

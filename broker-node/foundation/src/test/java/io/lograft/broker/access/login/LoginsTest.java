@@ -106,7 +106,7 @@ class LoginsTest {
 
     @Test
     void oneHostCannotKeepOthersFromSigningIn() {
-        IntStream.range(0, Desk.OF_HOST_MAX).forEach(guess -> logins.byPassword("user", "guess" + guess, "a"));
+        IntStream.range(0, LoginQueue.OF_HOST_MAX).forEach(guess -> logins.byPassword("user", "guess" + guess, "a"));
         assertThatThrownBy(() -> logins.byPassword("user", "one more", "a")).hasMessageContaining("too many");
         assertThat(logins.byPassword("user", "pencil", "b")).isNotDone();
     }

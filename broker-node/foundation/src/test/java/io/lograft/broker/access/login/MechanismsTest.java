@@ -77,7 +77,7 @@ class MechanismsTest {
 
     @Test
     void ticketsWaitForTheWorkerAndOneHostCannotFillItsQueue() {
-        List<CompletableFuture<SaslExchange.Step>> waiting = IntStream.range(0, Desk.OF_HOST_MAX)
+        List<CompletableFuture<SaslExchange.Step>> waiting = IntStream.range(0, LoginQueue.OF_HOST_MAX)
                 .mapToObj(each -> mechanisms.begin("GSSAPI", "a").next(new byte[] {0x60}))
                 .toList();
         assertThat(waiting).noneMatch(CompletableFuture::isDone);

@@ -73,7 +73,7 @@ public record LogConfig(
     }
 
     public LogConfig withTailBytesMax(int bytes) {
-        return withTail(new TailConfig(bytes, tail.age(), tail.room()));
+        return withTail(new TailConfig(bytes, tail.age(), tail.budget()));
     }
 
     public LogConfig withTail(TailConfig other) {

@@ -8,12 +8,12 @@ import java.time.Duration;
  *
  * @param bytesMax limit of their size; 0 for none
  * @param age limit of their age
- * @param room the memory that the tails of all logs may have together
+ * @param budget the memory that the tails of all logs may have together
  */
-public record TailConfig(int bytesMax, Duration age, TailRoom room) {
+public record TailConfig(int bytesMax, Duration age, TailBudget budget) {
     /** 4 MiB of each log for 10 seconds, and of all logs together their part of the heap. */
     public static final TailConfig DEFAULTS =
-            new TailConfig(4 << 20, Duration.ofSeconds(10), new TailRoom(MemoryUse.LOG_TAILS.bytesOfThisProcess()));
+            new TailConfig(4 << 20, Duration.ofSeconds(10), new TailBudget(MemoryUse.LOG_TAILS.bytesOfThisProcess()));
 
     public TailConfig {
         if (bytesMax < 0 || age.isNegative()) {

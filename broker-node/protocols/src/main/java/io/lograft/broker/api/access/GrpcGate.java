@@ -20,8 +20,8 @@ import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.Lazy;
 import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.CallBudgets;
+import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.ProxiedAddresses;
-import io.lograft.broker.transport.Seat;
 import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
 import io.lograft.broker.usage.ConnectionMeters;
@@ -119,7 +119,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
             return gatekeeper.isEnforcing() ? answerUnread(call, headers, next) : next.startCall(call, headers);
         }
         if (rule.audience() == RpcRule.Audience.BROKERS && !gatekeeper.isEnforcing()) {
-            CallBudgets.seatOf(call).ifPresent(Seat::signInUnverified);
+            CallBudgets.permitOf(call).ifPresent(ConnectionPermit::signInUnverified);
             return next.startCall(call, headers);
         }
         Peer peer = call.getAttributes().get(PEER);
@@ -143,7 +143,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
                         "grpc",
                         peer.host(),
                         () -> identify(peer, claimed, headers).thenApply(who -> actedFor(who, headers)))
-                .thenApply(who -> seated(call, who, headers, claimed))
+                .thenApply(who -> admitted(call, who, headers, claimed))
                 .whenComplete((who, failure) -> {
                     if (failure != null) {
                         gated.end(RefusedException.in(failure));
@@ -178,15 +178,15 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     }
 
     /** Throws {@link RefusedException} if the broker has no room for another client's connection. */
-    private static Identity seated(ServerCall<?, ?> call, Identity who, Metadata headers, OptionalInt claimed) {
-        CallBudgets.seatOf(call).ifPresent(seat -> {
+    private static Identity admitted(ServerCall<?, ?> call, Identity who, Metadata headers, OptionalInt claimed) {
+        CallBudgets.permitOf(call).ifPresent(permit -> {
             if (claimed.isPresent()) {
-                seat.signInUnverified();
+                permit.signInUnverified();
             } else if (headers.containsKey(CallHeaders.ON_BEHALF_OF)) {
-                seat.signInBroker();
+                permit.signInBroker();
             }
-            seat.signIn(who).ifPresent(why -> {
-                seat.close();
+            permit.signIn(who).ifPresent(why -> {
+                permit.close();
                 throw new RefusedException(ErrorCode.BUSY, why);
             });
         });

@@ -1,7 +1,7 @@
 package io.lograft.broker.api.produce;
 
 import io.lograft.broker.budget.MemoryUse;
-import io.lograft.broker.concurrent.FairRoom;
+import io.lograft.broker.concurrent.FifoByteBudget;
 
 /**
  * Meets overload: bounds the unanswered batches of all gRPC produce streams of a broker, as {@code FrameMemory} does for
@@ -18,27 +18,27 @@ public final class ProduceBacklog {
     /** What becomes of a request. Exactly one method is called. */
     interface Request {
         /** Each batch is to be released from the room once it is answered. */
-        void admitted(FairRoom room);
+        void admitted(FifoByteBudget budget);
 
         /** The same after a wait, on any thread, which may hold locks. */
-        void admittedLater(FairRoom room);
+        void admittedLater(FifoByteBudget budget);
 
         void refused();
     }
 
     private final long streamBytesMax;
-    private final FairRoom ordinary;
-    private final FairRoom modest;
-    private final FairRoom queue;
+    private final FifoByteBudget ordinary;
+    private final FifoByteBudget modest;
+    private final FifoByteBudget queue;
 
     public ProduceBacklog(long streamBytesMax, long heapBytesMax) {
         // One stream alone is to fill only half of the room.
         long ordinaryBytesMax =
                 MemoryUse.PRODUCE_APPENDED.bytesOf(heapBytesMax) * ORDINARY_PER_MODEST / (ORDINARY_PER_MODEST + 1);
         this.streamBytesMax = Math.min(streamBytesMax, ordinaryBytesMax / 2);
-        this.ordinary = new FairRoom(2 * this.streamBytesMax);
-        this.modest = new FairRoom(2 * this.streamBytesMax / ORDINARY_PER_MODEST);
-        this.queue = new FairRoom(MemoryUse.PRODUCE_WAITING.bytesOf(heapBytesMax));
+        this.ordinary = new FifoByteBudget(2 * this.streamBytesMax);
+        this.modest = new FifoByteBudget(2 * this.streamBytesMax / ORDINARY_PER_MODEST);
+        this.queue = new FifoByteBudget(MemoryUse.PRODUCE_WAITING.bytesOf(heapBytesMax));
     }
 
     /** No more is to be read from a stream with so many unanswered bytes. */

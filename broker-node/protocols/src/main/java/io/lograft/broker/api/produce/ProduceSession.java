@@ -6,7 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.api.ClusterFacts;
 import io.lograft.broker.api.Failures;
-import io.lograft.broker.concurrent.FairRoom;
+import io.lograft.broker.concurrent.FifoByteBudget;
 import io.lograft.broker.participant.TransactionFlow;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -87,15 +87,15 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         }
         backlog.enter(bytes, started(batches.size(), bytes), new ProduceBacklog.Request() {
             @Override
-            public void admitted(FairRoom room) {
-                batches.forEach(batch -> accept(batch, room));
+            public void admitted(FifoByteBudget budget) {
+                batches.forEach(batch -> accept(batch, budget));
                 served();
             }
 
             @Override
-            public void admittedLater(FairRoom room) {
+            public void admittedLater(FifoByteBudget budget) {
                 later.execute(() -> {
-                    batches.forEach(batch -> acceptUnlessGivenUp(batch, room));
+                    batches.forEach(batch -> acceptUnlessGivenUp(batch, budget));
                     served();
                 });
             }
@@ -114,19 +114,19 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     /** The client of a broken stream sends its batches again, and these copies would land behind its newer ones. */
-    private void acceptUnlessGivenUp(ProduceBatch request, FairRoom room) {
+    private void acceptUnlessGivenUp(ProduceBatch request, FifoByteBudget budget) {
         if (isClosed() && acks(request) != RequiredAcks.NONE) {
-            room.release(request.getRecords().size());
+            budget.release(request.getRecords().size());
         } else {
-            accept(request, room);
+            accept(request, budget);
         }
     }
 
-    private void accept(ProduceBatch request, FairRoom room) {
+    private void accept(ProduceBatch request, FifoByteBudget budget) {
         int size = request.getRecords().size();
         ProduceIntake.Reply answer = answerTo(request);
         ProduceIntake.Reply reply = (outcome, appendTimeMs) -> {
-            room.release(size);
+            budget.release(size);
             answer.complete(outcome, appendTimeMs);
         };
         try {

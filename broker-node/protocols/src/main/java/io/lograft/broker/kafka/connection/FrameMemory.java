@@ -1,7 +1,7 @@
 package io.lograft.broker.kafka.connection;
 
-import io.lograft.broker.budget.SharedRoom;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.budget.TenantByteBudget;
 import java.util.function.Supplier;
 
 /**
@@ -16,14 +16,14 @@ final class FrameMemory {
 
     static final int SMALL_BYTES_MAX = 4 << 10;
 
-    private final SharedRoom small;
-    private final SharedRoom ordinary;
-    private final SharedRoom large;
+    private final TenantByteBudget small;
+    private final TenantByteBudget ordinary;
+    private final TenantByteBudget large;
 
     FrameMemory(long bytesMax) {
-        small = new SharedRoom(bytesMax / 8);
-        ordinary = new SharedRoom(bytesMax / 8 * 3);
-        large = new SharedRoom(bytesMax / 2);
+        small = new TenantByteBudget(bytesMax / 8);
+        ordinary = new TenantByteBudget(bytesMax / 8 * 3);
+        large = new TenantByteBudget(bytesMax / 2);
     }
 
     /** For a new connection, whose user changes when it signs in. The caller closes it. */
@@ -33,9 +33,9 @@ final class FrameMemory {
 
     /** The memory of one connection's frames. Owned by: its network loop. */
     final class Frames implements AutoCloseable {
-        private final SharedRoom.Claim ofSmall = small.claim();
-        private final SharedRoom.Claim ofOrdinary = ordinary.claim();
-        private final SharedRoom.Claim ofLarge = large.claim();
+        private final TenantByteBudget.Claim ofSmall = small.claim();
+        private final TenantByteBudget.Claim ofOrdinary = ordinary.claim();
+        private final TenantByteBudget.Claim ofLarge = large.claim();
         private final Supplier<Tenant> user;
 
         private Frames(Supplier<Tenant> user) {
@@ -52,7 +52,7 @@ final class FrameMemory {
             claimFor(frameBytes).release(frameBytes);
         }
 
-        private SharedRoom.Claim claimFor(int frameBytes) {
+        private TenantByteBudget.Claim claimFor(int frameBytes) {
             if (frameBytes <= SMALL_BYTES_MAX) {
                 return ofSmall;
             }

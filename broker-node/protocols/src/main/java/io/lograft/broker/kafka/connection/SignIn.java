@@ -10,8 +10,8 @@ import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.access.login.Mechanisms;
 import io.lograft.broker.access.login.SaslExchange;
 import io.lograft.broker.budget.Tenant;
+import io.lograft.broker.transport.ConnectionPermit;
 import io.lograft.broker.transport.GrpcDetour;
-import io.lograft.broker.transport.Seat;
 import io.lograft.broker.usage.ClientKey;
 import io.lograft.broker.usage.ClientMeter;
 import io.lograft.broker.usage.ConnectionMeters;
@@ -62,7 +62,7 @@ public final class SignIn {
     private Mechanisms.Way way;
     private boolean hasUsedSasl;
     private boolean hasFailed;
-    private boolean isSeated;
+    private boolean isAdmitted;
     private boolean takesToken;
     private boolean takesBareMessages;
     private boolean hasChosenMechanism;
@@ -135,7 +135,7 @@ public final class SignIn {
             identify(certified.apply(host));
             if (!identity.isAnonymous() && gatekeeper.refusalOf(identity).isEmpty()) {
                 gatekeeper.audit().write(Audit.Event.LOGIN, identity, "protocol", PROTOCOL);
-                takeSeat();
+                admit();
             }
         } catch (RefusedException refused) {
             shutOut(refused.refusal());
@@ -143,15 +143,16 @@ public final class SignIn {
     }
 
     /** Makes the connection count as a client's. False if the broker has no room for it, which ends the connection. */
-    public boolean takeSeat() {
-        if (!isSeated && connection.isOpen()) {
-            isSeated =
-                    Seat.of(connection).flatMap(seat -> seat.signIn(identity)).isEmpty();
-            if (!isSeated) {
+    public boolean admit() {
+        if (!isAdmitted && connection.isOpen()) {
+            isAdmitted = ConnectionPermit.of(connection)
+                    .flatMap(permit -> permit.signIn(identity))
+                    .isEmpty();
+            if (!isAdmitted) {
                 connection.close();
             }
         }
-        return isSeated;
+        return isAdmitted;
     }
 
     /** False where the client is not served, which ends the connection: Kafka's protocol has no answer for that. */
@@ -297,7 +298,7 @@ public final class SignIn {
         gatekeeper.audit().write(Audit.Event.LOGIN, proven, details.toArray(String[]::new));
         identify(proven);
         takesBareMessages = false;
-        if (takeSeat() && !hasUsedSasl) {
+        if (admit() && !hasUsedSasl) {
             afterFirstSignIn();
         }
         hasUsedSasl = true;

@@ -19,7 +19,7 @@ import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
 import io.lograft.broker.replica.runtime.CollectedFailures;
-import io.lograft.broker.replica.runtime.DiskRoom;
+import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -114,7 +114,7 @@ final class LeaderOffsetsTest {
                         UnansweredProposals.noneFails(),
                         flushes,
                         new CollectedFailures(failures::add),
-                        new DiskRoom(),
+                        new DiskBudget(),
                         BrokerMetrics.NONE));
         host.recover(LogConfig.DEFAULTS).get(20, TimeUnit.SECONDS);
         configure(Optional.of(SELF));

@@ -312,7 +312,7 @@ public final class Compactor implements AutoCloseable {
     /** The segments that this run has replaced count as free only after the disk's next measurement. */
     private void awaitRoom(PartitionRuntime partition, int bytes) throws DiskFullException, InterruptedException {
         long untilMs = clock.nowMs() + ROOM_WAIT_MS;
-        while (!partition.storage().diskRoom().takeForCompaction(bytes)) {
+        while (!partition.storage().diskBudget().takeForCompaction(bytes)) {
             if (clock.nowMs() >= untilMs || isStopped(TimeUnit.MILLISECONDS.toNanos(LOOP_LOOK_MS))) {
                 throw new DiskFullException("the disk is full, and the records that stay do not fit its reserve", null);
             }

@@ -124,7 +124,7 @@ final class LogEffects {
         } catch (DiskFullException full) {
             // The first of the batches may have found room.
             flushes.want();
-            ports.room().ranOut();
+            ports.diskBudget().ranOut();
             return new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, String.valueOf(full.getMessage()));
         } catch (IOException failed) {
             return failed(failed);
@@ -137,14 +137,14 @@ final class LogEffects {
      * Queues get as much as groups, so that their workers can go on while the disk is full.
      */
     private boolean takeRoom(int sizeBytes) {
-        DiskRoom room = ports.room();
-        if (room.take(sizeBytes)) {
+        DiskBudget diskBudget = ports.diskBudget();
+        if (diskBudget.take(sizeBytes)) {
             return true;
         }
         InternalTopic topic = internalTopic.orElse(null);
-        return (topic == InternalTopic.TRANSACTIONS && room.takeFromHalfOfReserve(sizeBytes))
+        return (topic == InternalTopic.TRANSACTIONS && diskBudget.takeFromHalfOfReserve(sizeBytes))
                 || ((topic == InternalTopic.OFFSETS || topic == InternalTopic.QUEUES)
-                        && room.takeFromQuarterOfReserve(sizeBytes));
+                        && diskBudget.takeFromQuarterOfReserve(sizeBytes));
     }
 
     /** Markers may use the disk's reserve: an open transaction stops readers. */
@@ -220,7 +220,7 @@ final class LogEffects {
             action.run();
             return null;
         } catch (DiskFullException full) {
-            ports.room().ranOut();
+            ports.diskBudget().ranOut();
             return new ReplicaEvent.AppendFailed(ErrorCode.DISK_FULL, String.valueOf(full.getMessage()));
         } catch (IOException failed) {
             return failed(failed);

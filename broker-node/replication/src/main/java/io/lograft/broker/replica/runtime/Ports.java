@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
  * @param followers streams from followers
  * @param leaders streams to leaders
  * @param flushThreads where flush rounds run
- * @param room of the disk that the logs are on
+ * @param diskBudget of the disk that the logs are on
  */
 public record Ports(
         ReplicationServer followers,
@@ -24,7 +24,7 @@ public record Ports(
         ClusterProposals proposals,
         Executor flushThreads,
         StorageFailures failures,
-        DiskRoom room,
+        DiskBudget diskBudget,
         BrokerMetrics metrics,
         CoordinatorPort coordinators) {
 
@@ -35,9 +35,9 @@ public record Ports(
             ClusterProposals proposals,
             Executor flushThreads,
             StorageFailures failures,
-            DiskRoom room,
+            DiskBudget diskBudget,
             BrokerMetrics metrics) {
-        this(followers, leaders, proposals, flushThreads, failures, room, metrics, new CoordinatorPort());
+        this(followers, leaders, proposals, flushThreads, failures, diskBudget, metrics, new CoordinatorPort());
     }
 
     /** Takes reports of failed files. Any thread. */

@@ -316,7 +316,7 @@ public final class RemotePart {
     }
 
     private boolean append(ByteBuffer batches) throws IOException {
-        if (!partition.ports().room().take(batches.remaining())) {
+        if (!partition.ports().diskBudget().take(batches.remaining())) {
             throw new DiskFullException("the disk is full, except for the broker's reserve", null);
         }
         AppendResult result = partition

@@ -138,8 +138,8 @@ public final class ReplicaStorage {
     }
 
     /** The free space of the replica's disk. Any thread. */
-    public DiskRoom diskRoom() {
-        return context.ports().room();
+    public DiskBudget diskBudget() {
+        return context.ports().diskBudget();
     }
 
     /** Flushes and closes the log of a replica that has stopped; the last checkpoint. Blocks for a few fsyncs. */

@@ -34,7 +34,7 @@ public final class SimGroupClients {
     private final ReadingChecker reading = new ReadingChecker();
     private final SimRecords records;
     private final TreeMap<String, SimKind> kinds = new TreeMap<>();
-    private final List<SimSeat> seats = new ArrayList<>();
+    private final List<SimMemberSlot> slots = new ArrayList<>();
     private final long faultsUntilMs;
     private final boolean losesMessages;
     private final int slownessMs;
@@ -66,11 +66,11 @@ public final class SimGroupClients {
     public void begin(SimCoordination coordinator) {
         coordination = coordinator;
         records.grow(topic.partitionCount());
-        kinds.forEach(this::makeSeats);
+        kinds.forEach(this::makeSlots);
         faultLater();
     }
 
-    private void makeSeats(String groupId, SimKind kind) {
+    private void makeSlots(String groupId, SimKind kind) {
         int count = world.between(1, 6);
         double staticShare = world.chance(0.5) ? 0 : 0.6;
         for (int i = 0; i < count; i++) {
@@ -79,10 +79,10 @@ public final class SimGroupClients {
             Timeouts timeouts = new Timeouts(
                     SESSIONS_MS[world.between(0, SESSIONS_MS.length - 1)],
                     REBALANCES_MS[world.between(0, REBALANCES_MS.length - 1)]);
-            SimSeat seat =
-                    new SimSeat(new SimPlace(groupId, name, instanceId, timeouts, world.between(0, 100)), kind, this);
-            seats.add(seat);
-            seat.startAfter(world.between(0, 10_000));
+            SimMemberSlot slot = new SimMemberSlot(
+                    new SimPlace(groupId, name, instanceId, timeouts, world.between(0, 100)), kind, this);
+            slots.add(slot);
+            slot.startAfter(world.between(0, 10_000));
         }
     }
 
@@ -136,9 +136,9 @@ public final class SimGroupClients {
             return;
         }
         Map<Integer, String> readers = new HashMap<>();
-        seats.stream()
-                .filter(seat -> seat.groupId().equals(group.groupId()))
-                .flatMap(seat -> seat.alive().stream())
+        slots.stream()
+                .filter(slot -> slot.groupId().equals(group.groupId()))
+                .flatMap(slot -> slot.alive().stream())
                 .filter(member -> member.isSettled() && isKnown(member, group))
                 .forEach(member -> member.partitions().forEach(partition -> {
                     String other = readers.put(partition, member.memberId());
@@ -157,7 +157,7 @@ public final class SimGroupClients {
     }
 
     void checkRival(SimProcess fenced) {
-        seats.forEach(seat -> seat.checkRival(fenced));
+        slots.forEach(slot -> slot.checkRival(fenced));
     }
 
     boolean hasFaults() {
@@ -201,13 +201,13 @@ public final class SimGroupClients {
     }
 
     private void fault() {
-        SimSeat seat = seats.get(world.between(0, seats.size() - 1));
+        SimMemberSlot slot = slots.get(world.between(0, slots.size() - 1));
         switch (world.between(0, 11)) {
-            case 0, 1 -> seat.crash();
-            case 2, 3 -> seat.pause(world.between(500, 20_000));
-            case 4, 5 -> seat.leave();
-            case 6 -> seat.startAnother();
-            case 7 -> seat.changeSubscription();
+            case 0, 1 -> slot.crash();
+            case 2, 3 -> slot.pause(world.between(500, 20_000));
+            case 4, 5 -> slot.leave();
+            case 6 -> slot.startAnother();
+            case 7 -> slot.changeSubscription();
             case 8 -> grow();
             default -> coordination.change();
         }
@@ -228,7 +228,7 @@ public final class SimGroupClients {
     void desert() {
         isDeserted = true;
         records.pause(true);
-        seats.forEach(SimSeat::end);
+        slots.forEach(SimMemberSlot::end);
         world.after(SESSIONS_MS[SESSIONS_MS.length - 1] + 5_000, coordination::change);
     }
 
@@ -237,14 +237,14 @@ public final class SimGroupClients {
         isDeserted = false;
         records.pause(false);
         records.beSteady();
-        seats.forEach(SimSeat::heal);
+        slots.forEach(SimMemberSlot::heal);
         kinds.keySet().forEach(this::startOneAtLeast);
     }
 
     private void startOneAtLeast(String groupId) {
-        List<SimSeat> all =
-                seats.stream().filter(seat -> seat.groupId().equals(groupId)).toList();
-        if (all.stream().allMatch(seat -> seat.alive().isEmpty())) {
+        List<SimMemberSlot> all =
+                slots.stream().filter(slot -> slot.groupId().equals(groupId)).toList();
+        if (all.stream().allMatch(slot -> slot.alive().isEmpty())) {
             all.getFirst().startAfter(0);
         }
     }
@@ -278,9 +278,9 @@ public final class SimGroupClients {
             return Optional.of("nobody coordinates " + groupId + ", or it is gone");
         }
         GroupOverview group = known.get();
-        List<SimMember> members = seats.stream()
-                .filter(seat -> seat.groupId().equals(groupId))
-                .flatMap(seat -> seat.alive().stream())
+        List<SimMember> members = slots.stream()
+                .filter(slot -> slot.groupId().equals(groupId))
+                .flatMap(slot -> slot.alive().stream())
                 .toList();
         if (!group.state().equals("Stable") || members.size() != group.members().size()) {
             return Optional.of(members.size() + " members live, and the coordinator knows " + group);

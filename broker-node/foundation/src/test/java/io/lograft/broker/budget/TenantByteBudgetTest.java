@@ -6,31 +6,31 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class SharedRoomTest {
+final class TenantByteBudgetTest {
     private static final int SIZE = 1_600;
 
-    private final SharedRoom room = new SharedRoom(SIZE);
+    private final TenantByteBudget budget = new TenantByteBudget(SIZE);
     private final List<String> granted = new ArrayList<>();
 
-    private boolean take(SharedRoom.Claim claim, String user, long bytes) {
+    private boolean take(TenantByteBudget.Claim claim, String user, long bytes) {
         return claim.take(new Tenant(user), bytes, () -> granted.add(user));
     }
 
-    private SharedRoom.Claim holding(String user, long bytes) {
-        SharedRoom.Claim claim = room.claim();
+    private TenantByteBudget.Claim holding(String user, long bytes) {
+        TenantByteBudget.Claim claim = budget.claim();
         assertThat(take(claim, user, bytes)).isTrue();
         return claim;
     }
 
-    private SharedRoom.Claim waiting(String user, long bytes) {
-        SharedRoom.Claim claim = room.claim();
+    private TenantByteBudget.Claim waiting(String user, long bytes) {
+        TenantByteBudget.Claim claim = budget.claim();
         assertThat(take(claim, user, bytes)).isFalse();
         return claim;
     }
 
     @Test
     void aTenantWaitsForItsShareAndHoldsUpNoOther() {
-        SharedRoom.Claim first = holding("greedy", 600);
+        TenantByteBudget.Claim first = holding("greedy", 600);
         holding("greedy", 600);
         waiting("greedy", 1);
         waiting("greedy", 600);
@@ -51,10 +51,10 @@ final class SharedRoomTest {
 
     @Test
     void tenantsTakeTurns() {
-        SharedRoom.Claim first = holding("greedy", SIZE);
-        SharedRoom.Claim second = waiting("greedy", SIZE);
+        TenantByteBudget.Claim first = holding("greedy", SIZE);
+        TenantByteBudget.Claim second = waiting("greedy", SIZE);
         waiting("greedy", SIZE);
-        SharedRoom.Claim other = waiting("other", SIZE);
+        TenantByteBudget.Claim other = waiting("other", SIZE);
 
         first.release(SIZE);
         second.release(SIZE);
@@ -64,7 +64,7 @@ final class SharedRoomTest {
 
     @Test
     void smallRequestsDoNotStarveALargeOne() {
-        SharedRoom.Claim busy = holding("busy", 600);
+        TenantByteBudget.Claim busy = holding("busy", 600);
         holding("large", 10);
         waiting("large", SIZE);
         waiting("busy", 1);
@@ -75,7 +75,7 @@ final class SharedRoomTest {
 
     @Test
     void whatAClaimHoldsFollowsItToItsNewTenant() {
-        SharedRoom.Claim signingIn = holding("address", 1_199);
+        TenantByteBudget.Claim signingIn = holding("address", 1_199);
         waiting("address", 50);
 
         assertThat(take(signingIn, "user", 1)).isFalse();
@@ -86,17 +86,17 @@ final class SharedRoomTest {
 
     @Test
     void aTenantIsForgottenOnceItsClaimsAreClosedAndReleased() {
-        SharedRoom.Claim first = holding("address", 1);
+        TenantByteBudget.Claim first = holding("address", 1);
         assertThat(take(first, "user", 1_000)).isTrue();
-        SharedRoom.Claim second = waiting("user", 1_000);
+        TenantByteBudget.Claim second = waiting("user", 1_000);
         first.close();
         second.close();
         first.release(1);
         first.release(1_000);
-        assertThat(room.tenantCount()).isOne();
+        assertThat(budget.tenantCount()).isOne();
 
         second.release(1_000);
-        assertThat(room.tenantCount()).isZero();
+        assertThat(budget.tenantCount()).isZero();
         holding("next", SIZE);
         holding("last", SIZE / 4);
     }

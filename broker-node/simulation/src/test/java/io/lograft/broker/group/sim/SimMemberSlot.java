@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Keeps a place: starts a process there when the last one is gone, and sometimes a second one too early. */
-final class SimSeat {
+final class SimMemberSlot {
     /** A process takes this long to start, by when all that an earlier one has sent has arrived. */
     private static final int RESTART_MS_MIN = 200;
 
@@ -21,7 +21,7 @@ final class SimSeat {
     private boolean isStarting;
     private boolean wasTaken;
 
-    SimSeat(SimPlace place, SimKind kind, SimGroupClients groups) {
+    SimMemberSlot(SimPlace place, SimKind kind, SimGroupClients groups) {
         this.place = place;
         this.kind = kind;
         this.groups = groups;

@@ -9,7 +9,7 @@ package io.lograft.broker.budget;
  * @param newMax connections that have not signed in
  * @param httpMax connections at the HTTP port, which has room of its own so that probes get through
  */
-public record ConnectionRoom(int descriptors, int reserve, int clientsMax, int newMax, int httpMax) {
+public record ConnectionLimits(int descriptors, int reserve, int clientsMax, int newMax, int httpMax) {
     /** A connection that is carried to another port takes a descriptor for itself, and both ends of a second one. */
     static final int CARRIED_DESCRIPTORS = 3;
 
@@ -31,12 +31,12 @@ public record ConnectionRoom(int descriptors, int reserve, int clientsMax, int n
      *
      * @param configuredMax {@code max.connections}, which may exceed what suits the heap, but not the descriptors
      */
-    public static ConnectionRoom of(long socketsMax, long heapBytes, int configuredMax) {
+    public static ConnectionLimits of(long socketsMax, long heapBytes, int configuredMax) {
         int http = Math.clamp(socketsMax / 32, HTTP_MIN, HTTP_MAX);
         int descriptors = Math.clamp(socketsMax - http, 0, Integer.MAX_VALUE);
         int reserve = Math.clamp(descriptors / 8, RESERVE_MIN, NEW_MAX);
         long wanted = configuredMax == ConnectionConfig.UNLIMITED ? heapBytes / HEAP_BYTES_PER_CLIENT : configuredMax;
-        return new ConnectionRoom(
+        return new ConnectionLimits(
                 descriptors,
                 reserve,
                 (int) Math.min(wanted, descriptors - reserve),

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *
  * @param <T> the outcome of a check
  */
-final class Desk<T> {
+final class LoginQueue<T> {
     static final int OF_HOST_MAX = 32;
 
     private static final int WAITING_MAX = 256;
@@ -24,7 +24,7 @@ final class Desk<T> {
     private final Executor worker;
     private final Map<String, Waiting<T>> waiting = new HashMap<>();
 
-    Desk(Executor worker) {
+    LoginQueue(Executor worker) {
         this.worker = worker;
     }
 

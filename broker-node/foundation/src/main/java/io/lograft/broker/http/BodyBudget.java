@@ -8,12 +8,12 @@ import java.util.concurrent.Semaphore;
  *
  * @param largePlaces one is held from the first byte beyond {@link #SMALL_BYTES_MAX} until the request is complete
  */
-record BodyRoom(int bytesMax, Semaphore largePlaces) {
+record BodyBudget(int bytesMax, Semaphore largePlaces) {
     static final int SMALL_BYTES_MAX = 64 << 10;
 
     private static final int LARGE_MAX = 8;
 
-    BodyRoom(int bytesMax) {
+    BodyBudget(int bytesMax) {
         this(bytesMax, new Semaphore(LARGE_MAX));
     }
 }

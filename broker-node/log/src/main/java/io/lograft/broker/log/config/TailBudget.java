@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * How many bytes the tails of all logs that share it may keep in memory together. Where many partitions are written to
  * at once, their own limits would add up to more memory than there is. Safe for use by several threads.
  */
-public final class TailRoom {
+public final class TailBudget {
     private final long bytesMax;
     private final AtomicLong taken = new AtomicLong();
 
-    public TailRoom(long bytesMax) {
+    public TailBudget(long bytesMax) {
         if (bytesMax < 0) {
             throw new IllegalArgumentException("tails of " + bytesMax + " bytes");
         }

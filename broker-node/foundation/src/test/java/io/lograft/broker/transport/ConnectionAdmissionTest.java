@@ -20,7 +20,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.ConnectionConfig;
-import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.LimitCounts;
 import io.lograft.broker.budget.Pool;
@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A gRPC port with very small budgets, on loopback. */
 @Timeout(60)
-final class DoorsTest {
+final class ConnectionAdmissionTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
     private final Budgets budgets = new Budgets(
@@ -74,11 +74,11 @@ final class DoorsTest {
     private ManagedChannel channel;
 
     private void start(Duration lookInterval) throws IOException {
-        Doors doors =
-                new Doors(ConnectionConfig.DEFAULT, new ConnectionRoom(100, 40, 10, 1, 1), budgets, Optional.empty());
-        CallBudgets calls = new CallBudgets(doors);
+        ConnectionAdmission admission = new ConnectionAdmission(
+                ConnectionConfig.DEFAULT, new ConnectionLimits(100, 40, 10, 1, 1), budgets, Optional.empty());
+        CallBudgets calls = new CallBudgets(admission);
         grpc = LoopbackGrpc.start(
-                new GrpcTransport(1, doors, lookInterval),
+                new GrpcTransport(1, admission, lookInterval),
                 server -> server.addTransportFilter(calls)
                         .intercept(new Claims())
                         .intercept(calls)
@@ -259,7 +259,7 @@ final class DoorsTest {
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
             if (claimsBroker) {
-                CallBudgets.seatOf(call).orElseThrow().signInUnverified();
+                CallBudgets.permitOf(call).orElseThrow().signInUnverified();
             }
             return next.startCall(call, headers);
         }

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
  * broker goes on serving reads, and writing resumes by itself. Measured now and then; in between what is appended is
  * counted. Safe for use by several threads.
  */
-public final class DiskRoom {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskRoom.class);
+public final class DiskBudget {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
     private static final long RESERVE_BYTES_MAX = 64L << 20;
     /** Of a small disk the reserve is this part. */
     private static final int RESERVE_PART = 20;

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The place of one connection at a broker's {@link Doors}, with its leases of memory. These count for the client's
+ * The place of one connection at a broker's {@link ConnectionAdmission}, with its leases of memory. These count for the client's
  * address until it signs in, and for its first user from then on. A broker's connection has no limits on memory, because
  * replication must go on when clients are refused. If it has shown no certificate, its memory counts in {@link
  * io.lograft.broker.budget.UnverifiedMemory}. Safe for use by several threads.
  */
-public final class Seat {
-    private static final AttributeKey<Seat> KEY = AttributeKey.valueOf("seat");
+public final class ConnectionPermit {
+    private static final AttributeKey<ConnectionPermit> KEY = AttributeKey.valueOf("permit");
 
-    private final Doors doors;
+    private final ConnectionAdmission admission;
     private final Channel channel;
     private final String address;
     private final List<Pool.Lease> leases = new ArrayList<>();
@@ -32,8 +32,8 @@ public final class Seat {
 
     private boolean hasLimits = true;
 
-    Seat(Doors doors, Channel channel) {
-        this.doors = doors;
+    ConnectionPermit(ConnectionAdmission admission, Channel channel) {
+        this.admission = admission;
         this.channel = channel;
         this.address = channel.remoteAddress() instanceof InetSocketAddress internet
                 ? internet.getAddress().getHostAddress()
@@ -43,8 +43,8 @@ public final class Seat {
         channel.closeFuture().addListener(closed -> endLeases());
     }
 
-    /** Empty for a connection that came through no door. */
-    public static Optional<Seat> of(Channel connection) {
+    /** Empty for a connection that no admission has seen. */
+    public static Optional<ConnectionPermit> of(Channel connection) {
         return Optional.ofNullable(connection.attr(KEY).get());
     }
 
@@ -59,7 +59,7 @@ public final class Seat {
         if (isSettled) {
             return Optional.empty();
         }
-        Optional<String> refusal = doors.signIn(this, who.host(), Tenant.of(who));
+        Optional<String> refusal = admission.signIn(this, who.host(), Tenant.of(who));
         if (refusal.isEmpty()) {
             countFor(Tenant.of(who));
         }
@@ -68,7 +68,7 @@ public final class Seat {
 
     /** The connection is known to be a broker's. */
     public void signInBroker() {
-        if (!isBroker && !hasClaimed && doors.signInBroker(this)) {
+        if (!isBroker && !hasClaimed && admission.signInBroker(this)) {
             isBroker = true;
             isSettled = true;
             endLeases();
@@ -78,7 +78,7 @@ public final class Seat {
     /** The connection claims to be a broker's, and nothing proves it. */
     public void signInUnverified() {
         hasClaimed = true;
-        if (!isBroker && doors.signInUnverified(this)) {
+        if (!isBroker && admission.signInUnverified(this)) {
             divertLeases();
         }
     }
@@ -91,13 +91,13 @@ public final class Seat {
     }
 
     private void divert(Pool.Lease lease) {
-        lease.divertTo(bytes -> doors.countUnverified(this, bytes));
+        lease.divertTo(bytes -> admission.countUnverified(this, bytes));
     }
 
-    /** The connection is carried to the gRPC port, where it gets another seat. */
+    /** The connection is carried to the gRPC port, where it gets another permit. */
     void carried() {
         isSettled = true;
-        doors.carry(this);
+        admission.carry(this);
     }
 
     /** Closes the connection once the answers under way are sent. */
@@ -150,8 +150,8 @@ public final class Seat {
         return address;
     }
 
-    Doors doors() {
-        return doors;
+    ConnectionAdmission admission() {
+        return admission;
     }
 
     Channel channel() {

@@ -16,7 +16,7 @@ import java.util.Map;
  *
  * <p>Safe for use by several threads. While no tenant waits, taking and releasing cost one lock and no allocation.
  */
-public final class SharedRoom {
+public final class TenantByteBudget {
     /** A tenant holds little if it has at most one of so many parts of the room. */
     private static final int LITTLE_PARTS = 16;
 
@@ -42,7 +42,7 @@ public final class SharedRoom {
 
     private long held;
 
-    public SharedRoom(long size) {
+    public TenantByteBudget(long size) {
         this.size = size;
     }
 
@@ -129,7 +129,7 @@ public final class SharedRoom {
         public boolean take(Tenant tenant, long bytes, Runnable granted) {
             List<Waiter> others;
             boolean isTaken;
-            synchronized (SharedRoom.this) {
+            synchronized (TenantByteBudget.this) {
                 others = holder != null && holder.tenant.equals(tenant) ? List.of() : moveTo(tenant);
                 isTaken = holder.waiters.isEmpty() && !isTurnKept() && allows(holder, counted(bytes));
                 if (isTaken) {
@@ -149,7 +149,7 @@ public final class SharedRoom {
         public boolean cancel() {
             List<Waiter> granted;
             boolean wasWaiting;
-            synchronized (SharedRoom.this) {
+            synchronized (TenantByteBudget.this) {
                 wasWaiting = holder.waiters.removeIf(waiter -> waiter.claim() == this);
                 if (holder.waiters.isEmpty()) {
                     turns.remove(holder);
@@ -163,7 +163,7 @@ public final class SharedRoom {
         /** Gives back what one request took. */
         public void release(long bytes) {
             List<Waiter> granted;
-            synchronized (SharedRoom.this) {
+            synchronized (TenantByteBudget.this) {
                 add(-counted(bytes));
                 granted = grant();
                 forgetIfUnused(holder);
@@ -174,7 +174,7 @@ public final class SharedRoom {
         /** No more requests come. Those that have taken bytes, or wait for them, still release them. */
         @Override
         public void close() {
-            synchronized (SharedRoom.this) {
+            synchronized (TenantByteBudget.this) {
                 leave();
             }
         }

@@ -3,7 +3,7 @@ package io.lograft.broker.transport;
 import io.lograft.broker.budget.AcceptPace;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.ConnectionConfig;
-import io.lograft.broker.budget.ConnectionRoom;
+import io.lograft.broker.budget.ConnectionLimits;
 import io.lograft.broker.budget.ConnectionTable;
 import io.lograft.broker.budget.ConnectionTable.Closing;
 import io.lograft.broker.budget.Limit;
@@ -27,15 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Applies the {@link ConnectionTable} to the ports of a broker: gives each accepted connection a {@link Seat}, and
+ * Applies the {@link ConnectionTable} to the ports of a broker: gives each accepted connection a {@link ConnectionPermit}, and
  * closes those that have to go. Safe for use by several threads.
  */
-public final class Doors {
+public final class ConnectionAdmission {
     /** A client that has to sign in may take this long. */
     public static final Duration SIGN_IN_TIME = Duration.ofSeconds(30);
 
     private final ConnectionConfig config;
-    private final ConnectionRoom room;
+    private final ConnectionLimits limits;
     private final Budgets budgets;
     private final Optional<Duration> signInTime;
     private final AcceptPace pace;
@@ -43,31 +43,32 @@ public final class Doors {
     private final Semaphore largeFrames =
             new Semaphore((int) (MemoryUse.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
 
-    private final UnverifiedMemory<Seat> unverified;
-    private final Map<List<SocketAddress>, Seat> grpcSeats = new ConcurrentHashMap<>();
+    private final UnverifiedMemory<ConnectionPermit> unverified;
+    private final Map<List<SocketAddress>, ConnectionPermit> grpcPermits = new ConcurrentHashMap<>();
     /** Guarded by its own monitor. */
-    private final ConnectionTable<Seat> table;
+    private final ConnectionTable<ConnectionPermit> table;
 
     /**
      * Knows no connection yet.
      *
      * @param signInTime empty if clients need no identity: they may connect long before their first request
      */
-    public Doors(ConnectionConfig config, ConnectionRoom room, Budgets budgets, Optional<Duration> signInTime) {
+    public ConnectionAdmission(
+            ConnectionConfig config, ConnectionLimits limits, Budgets budgets, Optional<Duration> signInTime) {
         this.config = config;
-        this.room = room;
+        this.limits = limits;
         this.budgets = budgets;
         this.signInTime = signInTime;
         this.pace = new AcceptPace(config.perSecondMax());
         this.unverified = new UnverifiedMemory<>(budgets.unverifiedBytesMax());
-        this.table = new ConnectionTable<>(config, room);
+        this.table = new ConnectionTable<>(config, limits);
     }
 
     /** With the default settings, for a process whose open files are not limited. */
-    static Doors unconfigured() {
-        return new Doors(
+    static ConnectionAdmission unconfigured() {
+        return new ConnectionAdmission(
                 ConnectionConfig.DEFAULT,
-                ConnectionRoom.of(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory(), ConnectionConfig.UNLIMITED),
+                ConnectionLimits.of(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory(), ConnectionConfig.UNLIMITED),
                 Budgets.ofThisProcess(),
                 Optional.empty());
     }
@@ -76,8 +77,8 @@ public final class Doors {
         return config;
     }
 
-    public ConnectionRoom room() {
-        return room;
+    public ConnectionLimits limits() {
+        return limits;
     }
 
     public Budgets budgets() {
@@ -92,43 +93,44 @@ public final class Doors {
         return decide(ConnectionTable::census);
     }
 
-    /** The seat of the gRPC connection with these ends; empty if it is closed. */
-    public Optional<Seat> seatAt(SocketAddress remote, SocketAddress local) {
-        return Optional.ofNullable(grpcSeats.get(List.of(remote, local)));
+    /** The permit of the gRPC connection with these ends; empty if it is closed. */
+    public Optional<ConnectionPermit> permitAt(SocketAddress remote, SocketAddress local) {
+        return Optional.ofNullable(grpcPermits.get(List.of(remote, local)));
     }
 
     /** On the connection's loop, before it is read; the same for the next two. */
-    void enterGrpc(Channel connection) {
-        Seat seat = seat(connection);
+    void acceptGrpc(Channel connection) {
+        ConnectionPermit permit = permit(connection);
         List<SocketAddress> ends = List.of(connection.remoteAddress(), connection.localAddress());
-        grpcSeats.put(ends, seat);
-        connection.closeFuture().addListener(closed -> grpcSeats.remove(ends, seat));
-        decide(all -> all.arrive(seat, seat.address())).forEach(this::close);
-        awaitSignIn(seat, connection);
+        grpcPermits.put(ends, permit);
+        connection.closeFuture().addListener(closed -> grpcPermits.remove(ends, permit));
+        decide(all -> all.arrive(permit, permit.address())).forEach(this::close);
+        awaitSignIn(permit, connection);
     }
 
-    public void enterKafka(Channel connection) {
-        Seat seat = seat(connection);
-        decide(all -> all.arriveAsClient(seat, seat.address())).forEach(this::close);
-        awaitSignIn(seat, connection);
+    public void acceptKafka(Channel connection) {
+        ConnectionPermit permit = permit(connection);
+        decide(all -> all.arriveAsClient(permit, permit.address())).forEach(this::close);
+        awaitSignIn(permit, connection);
     }
 
-    public void enterHttp(Channel connection) {
-        Seat seat = seat(connection);
-        decide(all -> all.arriveForHttp(seat, seat.address())).forEach(this::close);
+    public void acceptHttp(Channel connection) {
+        ConnectionPermit permit = permit(connection);
+        decide(all -> all.arriveForHttp(permit, permit.address())).forEach(this::close);
     }
 
-    private Seat seat(Channel connection) {
-        Seat seat = new Seat(this, connection);
-        connection.closeFuture().addListener(closed -> decide(all -> all.remove(seat)));
-        return seat;
+    private ConnectionPermit permit(Channel connection) {
+        ConnectionPermit permit = new ConnectionPermit(this, connection);
+        connection.closeFuture().addListener(closed -> decide(all -> all.remove(permit)));
+        return permit;
     }
 
-    private void awaitSignIn(Seat seat, Channel connection) {
+    private void awaitSignIn(ConnectionPermit permit, Channel connection) {
         signInTime.ifPresent(time -> {
             Runnable check = () -> {
-                if (!seat.isSettled()) {
-                    String why = "a client at " + seat.address() + " did not sign in within " + time.toSeconds() + " s";
+                if (!permit.isSettled()) {
+                    String why =
+                            "a client at " + permit.address() + " did not sign in within " + time.toSeconds() + " s";
                     budgets.refusals().refuse(Limit.SIGN_IN_TIME, why);
                     Closings.soon(connection);
                 }
@@ -139,56 +141,56 @@ public final class Doors {
     }
 
     /** Returns why the client is refused; its connection is left to the caller then. */
-    Optional<String> signIn(Seat seat, String address, Tenant tenant) {
-        Optional<Closing<Seat>> closing = decide(all -> all.signIn(seat, address, tenant));
-        if (closing.isPresent() && closing.get().connection() == seat) {
+    Optional<String> signIn(ConnectionPermit permit, String address, Tenant tenant) {
+        Optional<Closing<ConnectionPermit>> closing = decide(all -> all.signIn(permit, address, tenant));
+        if (closing.isPresent() && closing.get().connection() == permit) {
             return closing.map(own -> budgets.refusals().refuse(own.limit(), own.why()));
         }
         closing.ifPresent(this::close);
         return Optional.empty();
     }
 
-    boolean signInBroker(Seat seat) {
-        return decide(all -> all.signInBroker(seat));
+    boolean signInBroker(ConnectionPermit permit) {
+        return decide(all -> all.signInBroker(permit));
     }
 
-    boolean signInUnverified(Seat seat) {
-        Optional<Closing<Seat>> displaced;
-        boolean isSeated;
+    boolean signInUnverified(ConnectionPermit permit) {
+        Optional<Closing<ConnectionPermit>> displaced;
+        boolean isAdmitted;
         synchronized (table) {
             displaced = table.makeRoomForUnverified();
-            isSeated = table.signInUnverified(seat, seat.address());
+            isAdmitted = table.signInUnverified(permit, permit.address());
         }
         displaced.ifPresent(this::close);
-        if (isSeated) {
-            unverified.open(seat, seat.address());
-            seat.channel().closeFuture().addListener(closed -> unverified.remove(seat));
+        if (isAdmitted) {
+            unverified.open(permit, permit.address());
+            permit.channel().closeFuture().addListener(closed -> unverified.remove(permit));
         }
-        return isSeated;
+        return isAdmitted;
     }
 
     /** Called while a frame is read or a lease is locked, so connections are closed in a task of their own. */
-    void countUnverified(Seat seat, long bytes) {
-        for (Seat largest : unverified.count(seat, bytes)) {
+    void countUnverified(ConnectionPermit permit, long bytes) {
+        for (ConnectionPermit largest : unverified.count(permit, bytes)) {
             String why = "closed a connection from " + largest.address()
                     + " that claims to be a broker's, because such connections hold too much memory";
             largest.channel().eventLoop().execute(() -> close(new Closing<>(largest, Limit.UNVERIFIED_BROKERS, why)));
         }
     }
 
-    void carry(Seat seat) {
+    void carry(ConnectionPermit permit) {
         synchronized (table) {
-            table.carry(seat);
+            table.carry(permit);
         }
     }
 
-    private <T> T decide(Function<ConnectionTable<Seat>, T> question) {
+    private <T> T decide(Function<ConnectionTable<ConnectionPermit>, T> question) {
         synchronized (table) {
             return question.apply(table);
         }
     }
 
-    private void close(Closing<Seat> closing) {
+    private void close(Closing<ConnectionPermit> closing) {
         budgets.refusals().refuse(closing.limit(), closing.why());
         Closings.now(closing.connection().channel());
     }

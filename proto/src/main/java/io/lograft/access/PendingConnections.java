@@ -13,7 +13,7 @@ import java.util.Set;
  *
  * @param <C> a connection
  */
-public final class Lobby<C> {
+public final class PendingConnections<C> {
     private final Map<C, String> addresses = new HashMap<>();
     private final Map<String, Set<C>> oldestFirst = new LinkedHashMap<>();
 
@@ -48,7 +48,7 @@ public final class Lobby<C> {
         return oldestFirst.getOrDefault(address, Set.of()).size();
     }
 
-    /** Removes the oldest connection of the address that has most. The lobby must not be empty. */
+    /** Removes the oldest connection of the address that has most. There must be one. */
     public C evict() {
         String crowded = null;
         int most = 0;

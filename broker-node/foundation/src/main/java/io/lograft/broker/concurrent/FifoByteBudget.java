@@ -2,8 +2,8 @@ package io.lograft.broker.concurrent;
 
 import java.util.ArrayDeque;
 
-/** Room for so many bytes, which requests get in the order of their asking. Safe for use by several threads. */
-public final class FairRoom {
+/** A budget of bytes, which requests get in the order of their asking. Safe for use by several threads. */
+public final class FifoByteBudget {
     private record Waiting(long bytes, Runnable granted) {}
 
     private final long bytesMax;
@@ -12,7 +12,7 @@ public final class FairRoom {
     private long takenBytes;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    public FairRoom(long bytesMax) {
+    public FifoByteBudget(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 

@@ -1,6 +1,6 @@
 package io.lograft.metadata.ratis;
 
-import io.lograft.access.Lobby;
+import io.lograft.access.PendingConnections;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashMap;
@@ -24,15 +24,15 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  * Bounds the connections to the Raft port that have made no call, or only calls that {@link VoterGate} refused. A voter
  * calls as soon as it has connected. Safe for use by several threads.
  */
-final class VoterLobby implements ServerInterceptor {
+final class VoterAdmission implements ServerInterceptor {
     static final int WAITING_MAX = 32;
 
     private static final long WAIT_SECONDS_MAX = 30;
 
-    private final Lobby<Channel> lobby = new Lobby<>();
+    private final PendingConnections<Channel> pending = new PendingConnections<>();
     private final Map<SocketAddress, Channel> byRemoteEnd = new HashMap<>();
 
-    /** The same negotiator, for connections that come through this lobby. */
+    /** The same negotiator, for connections that this class bounds. */
     InternalProtocolNegotiator.ProtocolNegotiator before(InternalProtocolNegotiator.ProtocolNegotiator next) {
         return new InternalProtocolNegotiator.ProtocolNegotiator() {
             @Override
@@ -60,7 +60,7 @@ final class VoterLobby implements ServerInterceptor {
 
     private synchronized void arrive(Channel connection) {
         InetSocketAddress remote = (InetSocketAddress) connection.remoteAddress();
-        lobby.add(connection, remote.getAddress().getHostAddress());
+        pending.add(connection, remote.getAddress().getHostAddress());
         byRemoteEnd.put(remote, connection);
         Runnable expiry = () -> {
             if (leave(remote, connection)) {
@@ -72,14 +72,14 @@ final class VoterLobby implements ServerInterceptor {
             timer.cancel(false);
             leave(remote, connection);
         });
-        if (lobby.size() > WAITING_MAX) {
-            cut(lobby.evict());
+        if (pending.size() > WAITING_MAX) {
+            cut(pending.evict());
         }
     }
 
     private synchronized boolean leave(SocketAddress remote, Channel connection) {
         byRemoteEnd.remove(remote, connection);
-        return lobby.remove(connection);
+        return pending.remove(connection);
     }
 
     /** Closes below gRPC, which would wait for the client. */
@@ -94,7 +94,7 @@ final class VoterLobby implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         synchronized (this) {
-            lobby.remove(byRemoteEnd.remove(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+            pending.remove(byRemoteEnd.remove(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
         }
         return next.startCall(call, headers);
     }
