@@ -6,6 +6,7 @@ missing_packages() {
   type -P npm > /dev/null && type -P node > /dev/null || echo nodejs npm
   type -P ip > /dev/null && type -P tc > /dev/null || echo iproute2
   type -P iptables > /dev/null || echo iptables
+  type -P cc > /dev/null || echo gcc libc6-dev
   type -P chromium > /dev/null || echo chromium
   compgen -G '/usr/lib/*/faketime/libfaketime.so.1' > /dev/null || echo libfaketime
   [[ -z $with_soak ]] || type -P debootstrap > /dev/null || echo debootstrap

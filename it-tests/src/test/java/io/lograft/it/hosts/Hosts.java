@@ -7,6 +7,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,7 @@ public final class Hosts implements AutoCloseable {
     private final int count;
     private final FileChannel claim;
     private final Thread hook = new Thread(this::remove, "hosts-removal");
+    private final List<DelayLine> delays = new ArrayList<>();
     private boolean isClosed;
 
     private Hosts(int network, int count, FileChannel claim) {
@@ -182,8 +184,15 @@ public final class Hosts implements AutoCloseable {
         tc("%s qdisc add dev eth0 root tbf rate %s burst 64kb latency 300ms".formatted(namespace(host), rate));
     }
 
+    /** A round trip between two hosts takes this much longer from now on. Neither may be {@link #TESTS}. */
+    public void delay(int one, int other, Duration roundTrip) {
+        delays.add(DelayLine.between(this, one, other, roundTrip));
+    }
+
     /** Takes back every fault of a host's network, of whatever kind. */
     public void heal(int host) {
+        delays.stream().filter(line -> line.touches(host)).forEach(DelayLine::remove);
+        delays.removeIf(line -> line.touches(host));
         Commands.run(onHost(host, "iptables -w -F"));
         ip("-n %s link set %s up".formatted(hub(), port(host)));
         // There is something to delete only where the link was slow.
@@ -211,7 +220,7 @@ public final class Hosts implements AutoCloseable {
         return words.toArray(String[]::new);
     }
 
-    private static void ip(String command) {
+    static void ip(String command) {
         Commands.run(("ip " + command).split(" ", -1));
     }
 
@@ -227,7 +236,7 @@ public final class Hosts implements AutoCloseable {
         return PREFIX + network + "-hub";
     }
 
-    private String namespace(int host) {
+    String namespace(int host) {
         return PREFIX + network + "-host" + host;
     }
 
