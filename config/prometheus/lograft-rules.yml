@@ -26,6 +26,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot use {{ $value }} of its log directories"
+      - alert: LograftBrokerSick
+        expr: max by (job, broker_id) (lograft_broker_is_sick) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "broker {{ $labels.broker_id }} has a hung or slow disk, a blocked thread or a broken link"
       - alert: LograftDiskAlmostFull
         expr: lograft_log_directory_free_bytes / lograft_log_directory_disk_bytes < 0.15
         for: 5m

@@ -12,6 +12,7 @@ tests:
       - {series: 'lograft_under_replicated_partitions{job="lograft"}', values: 0 2+0x10 0}
       - {series: 'lograft_unclean_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_broker_is_sick{job="lograft",broker_id="3"}', values: 0 1+0x10 0}
       - {series: 'lograft_missing_voters{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_healing_blocked_partitions{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_unreachable_leaders{job="lograft"}', values: 0 1+0x10 0}
@@ -43,6 +44,7 @@ tests:
           - {labels: '{alertname="LograftWritesRefused"}', value: 1}
           - {labels: '{alertname="LograftNoController"}', value: 1}
           - {labels: '{alertname="LograftMirrorFailed"}', value: 1}
+          - {labels: '{alertname="LograftBrokerSick"}', value: 1}
           - {labels: '{alertname="LograftLeaderUnreachable"}', value: 1}
       - expr: *began
         eval_time: 3m

@@ -126,6 +126,7 @@ type Broker = {
   replicaCount: number;
   leaderCount: number;
   brokerEpoch: number;
+  sicknesses: Sickness[];
 };
 type BrokerFate = {
   brokerId: number;
@@ -617,6 +618,14 @@ type ShownRecord = {
   headers: ShownHeader[];
   headerCount: number;
   death: ShownDeath | null;
+};
+type Sickness = {
+  kind: string;
+  stage: string;
+  directoryId: string | null;
+  description: string;
+  sinceMs: number;
+  next: string | null;
 };
 type StayingPartitions = {
   brokerId: number;

@@ -12,8 +12,14 @@ import { settings } from "./settings.js";
 /** @param {Broker} one */
 export const isDown = (one) => one.state === "fenced";
 
+/** The word for these verdicts, or the other word if there are none. @param {Sickness[]} all @param {string} otherwise */
+export function sickOr(all, otherwise) {
+  if (all.length === 0) return otherwise;
+  return all.every((one) => one.stage === "probation") ? "on probation" : "sick";
+}
+
 /** @param {Broker} one */
-export const brokerState = (one) => state(isDown(one) ? "down" : one.state);
+export const brokerState = (one) => state(isDown(one) ? "down" : sickOr(one.sicknesses, one.state));
 
 /** @param {Broker} one */
 export const addressOf = ({ host, port }) => `${host.includes(":") ? `[${host}]` : host}:${port}`;
@@ -30,6 +36,7 @@ export const broker = (params, left) => {
     failure,
     part((answer) => [
       absence(answer),
+      ...answer.sicknesses.map(sickness),
       answer.fate ? el("p", { class: "banner warn" }, `Broker ${answer.brokerId} ${answer.fate.outlook}.`) : "",
       answer.silence ? trouble(`The broker counts as live, but does not answer: ${answer.silence}`) : "",
       summary(answer),
@@ -55,6 +62,17 @@ function absence(answer) {
     el("b", {}, `Broker ${answer.brokerId} has been ${isDown(answer) ? "down" : "drained"} ${since}.`),
     el("div", {}, `Reason: ${reason}.`),
     el("ol", {}, ...answer.nextSteps.map(step)),
+  );
+}
+
+/** @param {Sickness} one */
+function sickness({ stage, description, sinceMs, next }) {
+  return el(
+    "div",
+    { class: `banner ${stage === "probation" ? "warn" : "bad"}` },
+    el("b", {}, `${description.replace(/^b/, "B")}.`),
+    el("div", {}, `The controller noticed it at ${time(sinceMs).slice(0, 19)}.`),
+    next ? el("div", { class: "next" }, `→ ${next}`) : "",
   );
 }
 

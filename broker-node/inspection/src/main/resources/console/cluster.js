@@ -1,6 +1,6 @@
 // The pages about the cluster as a whole, and events.
 import { balance } from "./balance.js";
-import { addressOf, brokerState, isDown } from "./broker.js";
+import { addressOf, brokerState, isDown, sickOr } from "./broker.js";
 import { el, field, figures, heading, link, pager, pill, search, silence, state, table } from "./elements.js";
 import { bytes, count, rate, time } from "./format.js";
 import { LATENCY, lagTime, lastHour, THROUGHPUT } from "./history.js";
@@ -61,10 +61,7 @@ function brokers(all) {
       Address: (one) => el("code", {}, addressOf(one)),
       Rack: (one) => one.rack ?? "–",
       State: brokerState,
-      Disks: (one) =>
-        isDown(one)
-          ? pill("unknown")
-          : state(one.offlineDirectories > 0 ? "offline" : one.fullDirectories > 0 ? "full" : "ok"),
+      Disks: diskState,
       Metadata: (one) => (one.controller ? "controller" : one.voter ? "voter" : "–"),
       "#Replicas": (one) => count(one.replicaCount),
       "#Leaders": (one) => count(one.leaderCount),
@@ -87,3 +84,10 @@ export const events = (params, left) => [
     pager(answer, "events", params),
   ]),
 ];
+
+/** @param {Broker} one */
+function diskState(one) {
+  if (isDown(one)) return pill("unknown");
+  const sick = one.sicknesses.filter((each) => each.directoryId !== null);
+  return state(one.offlineDirectories > 0 ? "offline" : sickOr(sick, one.fullDirectories > 0 ? "full" : "ok"));
+}

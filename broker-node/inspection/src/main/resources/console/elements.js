@@ -55,10 +55,8 @@ export function pill(text, look = "") {
 
 /** @param {string} text */
 export function state(text) {
-  return pill(
-    text,
-    /^(ok|live|online)\b/.test(text) ? "good" : /^(under-replicated|draining)\b/.test(text) ? "warn" : "bad",
-  );
+  if (/^(ok|live|online)\b/.test(text)) return pill(text, "good");
+  return pill(text, /^(under-replicated|draining|on probation)\b/.test(text) ? "warn" : "bad");
 }
 
 /** @param {number | null} seconds of lag */

@@ -1,6 +1,7 @@
 package io.lograft.cli;
 
 import io.lograft.broker.report.ClusterJson;
+import io.lograft.broker.report.SicknessFindings;
 import io.lograft.cli.broker.BrokerStartCommand;
 import io.lograft.cli.broker.BrokerStopCommand;
 import io.lograft.cli.explain.SafeToStopCommand;
@@ -155,6 +156,9 @@ final class BrokerCommand extends NounCommand {
 
     private static String state(ClusterDescription.Broker broker) {
         return ClusterJson.state(broker.isFenced(), broker.isDraining())
+                + SicknessFindings.word(broker.sicknesses())
+                        .map(word -> ", " + word)
+                        .orElse("")
                 + (broker.rack().isEmpty() ? "" : ", rack " + broker.rack())
                 + (broker.offlineDirectories() > 0 ? ", " + broker.offlineDirectories() + " log dirs offline" : "")
                 + (broker.fullDirectories() > 0 ? ", " + broker.fullDirectories() + " log dirs full" : "");

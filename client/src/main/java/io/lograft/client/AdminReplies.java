@@ -150,7 +150,15 @@ final class AdminReplies {
                 broker.getOfflineDirectories(),
                 broker.getFullDirectories(),
                 broker.getRack(),
-                broker.getControllerOnly());
+                broker.getControllerOnly(),
+                broker.getSicknessesList().stream()
+                        .map(one -> new ClusterDescription.Sickness(
+                                one.getKind(),
+                                one.getStage(),
+                                one.getDirectoryId(),
+                                one.getDescription(),
+                                Instant.ofEpochMilli(one.getSinceMs())))
+                        .toList());
     }
 
     static LeaderElection election(ElectionResult result) {

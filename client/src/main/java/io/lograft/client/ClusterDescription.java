@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -142,6 +143,7 @@ public record ClusterDescription(
      * @param fullDirectories log directories that take no records, as their disks are full
      * @param rack its {@code broker.rack}, empty for none
      * @param isControllerOnly it has {@code process.roles=controller}, and gets no replicas
+     * @param sicknesses what the controller has found wrong with it; empty for a healthy or a fenced broker
      */
     public record Broker(
             int id,
@@ -157,7 +159,42 @@ public record ClusterDescription(
             int offlineDirectories,
             int fullDirectories,
             String rack,
-            boolean isControllerOnly) {
+            boolean isControllerOnly,
+            List<Sickness> sicknesses) {
+
+        /** For a healthy broker. */
+        public Broker(
+                int id,
+                String host,
+                int port,
+                boolean isFenced,
+                long epoch,
+                boolean isVoter,
+                boolean isController,
+                int replicaCount,
+                int leaderCount,
+                boolean isDraining,
+                int offlineDirectories,
+                int fullDirectories,
+                String rack,
+                boolean isControllerOnly) {
+            this(
+                    id,
+                    host,
+                    port,
+                    isFenced,
+                    epoch,
+                    isVoter,
+                    isController,
+                    replicaCount,
+                    leaderCount,
+                    isDraining,
+                    offlineDirectories,
+                    fullDirectories,
+                    rack,
+                    isControllerOnly,
+                    List.of());
+        }
 
         /** For a broker that may hold replicas. */
         public Broker(
@@ -219,6 +256,25 @@ public record ClusterDescription(
                     offlineDirectories,
                     fullDirectories,
                     "");
+        }
+    }
+
+    /**
+     * The controller's verdict on a live broker, or on one of its log directories.
+     *
+     * <pre>{@code
+     * broker.sicknesses().forEach(sickness -> System.out.println(sickness.description()));
+     * }</pre>
+     *
+     * @param kind hung-disk, slow-disk, stalled-loop or broken-link
+     * @param stage advised or widespread if nothing moves, and else excluded or probation
+     * @param directoryId empty if the whole broker is sick
+     * @param description a sentence that names the broker and the symptom
+     */
+    public record Sickness(String kind, String stage, String directoryId, String description, Instant since) {
+        /** True if the symptom has gone, and the broker or the directory returns by itself. */
+        public boolean isOnProbation() {
+            return stage.equals("probation");
         }
     }
 }

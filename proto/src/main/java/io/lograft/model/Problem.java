@@ -14,5 +14,7 @@ public enum Problem {
     /** The metadata quorum has fewer voters than it should. */
     VOTER_MISSING,
     /** Kafka clients cannot reach a broker that leads partitions. */
-    LEADER_UNREACHABLE
+    LEADER_UNREACHABLE,
+    /** A live broker or one of its log directories is sick, or on probation. */
+    BROKER_SICK
 }

@@ -25,7 +25,7 @@ final class BrokerArchitectureTest {
 
     /** The packages that decide. The simulator runs them, so they use no thread, clock, file or socket. */
     private static final String[] PURE =
-            packages("invariant balance log.state log.retention validation replica participant"
+            packages("invariant balance health log.state log.retention validation replica participant"
                     + " host.life cluster.session group group.classic group.consumer group.share group.assign transaction queue"
                     + " queue.redrive remote mirror dump.format");
 

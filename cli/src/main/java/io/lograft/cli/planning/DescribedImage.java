@@ -8,6 +8,7 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.PlannedMove;
 import io.lograft.metadata.command.Reassignment;
@@ -107,8 +108,25 @@ final class DescribedImage {
                 broker.isDraining(),
                 broker.epoch(),
                 List.of(),
-                HealingState.NONE.withRetirement(
-                        isRetiring ? Optional.of(new Retirement(Optional.empty(), false, 0)) : Optional.empty()));
+                HealingState.NONE
+                        .withRetirement(
+                                isRetiring ? Optional.of(new Retirement(Optional.empty(), false, 0)) : Optional.empty())
+                        .withVerdicts(verdicts(broker)));
+    }
+
+    /** A plan only has to know that a broker with a verdict in force gets no new replicas. */
+    private static List<HealthVerdict> verdicts(ClusterDescription.Broker broker) {
+        return broker.sicknesses().stream()
+                .filter(sickness -> sickness.isOnProbation() || sickness.stage().equals("excluded"))
+                .map(sickness -> new HealthVerdict(
+                        DIRECTORY,
+                        HealthVerdict.Kind.SLOW_DISK,
+                        sickness.description(),
+                        HealthVerdict.Stage.EXCLUDED,
+                        0,
+                        0))
+                .limit(1)
+                .toList();
     }
 
     private static MetadataRecord partition(TopicId topic, TopicDescription.Partition partition) {

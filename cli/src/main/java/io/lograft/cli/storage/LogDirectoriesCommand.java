@@ -1,14 +1,19 @@
 package io.lograft.cli.storage;
 
+import io.lograft.broker.report.Json;
+import io.lograft.broker.report.SicknessFindings;
 import io.lograft.cli.CliContext;
+import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
 import io.lograft.cli.ResultStream;
 import io.lograft.cli.Table;
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
+import io.lograft.client.LograftException;
 import io.lograft.client.storage.LogDirectories;
-import java.util.ArrayList;
+import io.lograft.model.ErrorCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,30 +36,56 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
     public Integer call() {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
-            List<LogDirectories> answers = new ArrayList<>();
-            for (int id : brokers(cluster)) {
-                answers.add(cluster.admin().describeLogDirectories(id));
+            List<ClusterDescription.Broker> brokers = brokers(cluster);
+            List<BrokerDirectories> answers =
+                    brokers.stream().map(one -> ask(cluster, one)).toList();
+            context.print(Result.of(answers, out -> {
+                print(out, answers);
+                brokers.forEach(
+                        one -> one.sicknesses().forEach(sickness -> out.println("note: " + sickness.description())));
+            }));
+            List<String> failures = answers.stream()
+                    .flatMap(answer -> answer.failure().stream())
+                    .toList();
+            if (!failures.isEmpty()) {
+                throw new CliFailure(ErrorCode.UNAVAILABLE.name(), String.join("; ", failures));
             }
-            context.print(
-                    Result.of(answers.stream().map(LogDirectoriesCommand::json).toList(), out -> print(out, answers)));
             return 0;
         }
     }
 
-    private List<Integer> brokers(Lograft cluster) {
-        return broker != null
-                ? List.of(broker)
-                : cluster.admin().describeCluster().brokers().stream()
-                        .filter(known -> !known.isFenced())
-                        .map(ClusterDescription.Broker::id)
-                        .toList();
+    private List<ClusterDescription.Broker> brokers(Lograft cluster) {
+        List<ClusterDescription.Broker> wanted = cluster.admin().describeCluster().brokers().stream()
+                .filter(known -> broker == null ? !known.isFenced() : known.id() == broker)
+                .toList();
+        if (broker != null && wanted.isEmpty()) {
+            throw new LograftException(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + broker);
+        }
+        return wanted;
     }
 
-    private static void print(ResultStream out, List<LogDirectories> answers) {
+    /** A broker that does not answer must not hide the answers of the others. */
+    private static BrokerDirectories ask(Lograft cluster, ClusterDescription.Broker broker) {
+        try {
+            SicknessFindings.checkAnswers(broker);
+            return json(broker, cluster.admin().describeLogDirectories(broker.id()));
+        } catch (LograftException failed) {
+            if (failed.code().isDenial()) {
+                throw failed;
+            }
+            return new BrokerDirectories(
+                    broker.id(),
+                    List.of(),
+                    List.of(),
+                    Optional.of("broker " + broker.id() + " does not answer (" + failed.reason() + ")"));
+        }
+    }
+
+    private static void print(ResultStream out, List<BrokerDirectories> answers) {
         Table table = new Table("BROKER", "DIRECTORY", "STATE", "REPLICAS", "BYTES", "DISK-FREE", "DISK-SIZE", "ID");
         Table moves = new Table("BROKER", "PARTITION", "STATE", "COPIED", "BYTES", "FROM", "TO", "FAILURE");
         boolean hasMoves = false;
-        for (LogDirectories answer : answers) {
+        for (BrokerDirectories answer : answers) {
             answer.directories()
                     .forEach(directory -> table.row(
                             answer.brokerId(),
@@ -87,7 +118,11 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
         return bytes < 0 ? "-" : bytes;
     }
 
-    private record BrokerDirectories(int brokerId, List<Directory> directories, List<LogDirectories.Move> moves) {}
+    private record BrokerDirectories(
+            int brokerId,
+            List<Directory> directories,
+            List<LogDirectories.Move> moves,
+            @Json.IfPresent Optional<String> failure) {}
 
     private record Directory(
             String path,
@@ -98,17 +133,17 @@ public final class LogDirectoriesCommand implements Callable<Integer> {
             long usableBytes,
             long totalBytes) {}
 
-    private static BrokerDirectories json(LogDirectories answer) {
+    private static BrokerDirectories json(ClusterDescription.Broker broker, LogDirectories answer) {
         List<Directory> directories = answer.directories().stream()
                 .map(one -> new Directory(
                         one.path(),
                         one.id(),
-                        one.state(),
+                        SicknessFindings.state(broker, one),
                         one.replicaCount(),
                         one.sizeBytes(),
                         one.usableBytes(),
                         one.totalBytes()))
                 .toList();
-        return new BrokerDirectories(answer.brokerId(), directories, answer.moves());
+        return new BrokerDirectories(answer.brokerId(), directories, answer.moves(), Optional.empty());
     }
 }

@@ -116,6 +116,7 @@ class PlantedTroublesTest {
                 .filteredOn(alert -> !fired.contains(alert))
                 .as("alerts that need another cluster, and fire in rules-test.yml only")
                 .containsExactlyInAnyOrder(
+                        "BrokerSick",
                         "CertificateAboutToExpire",
                         "CertificateExpiring",
                         "ClientThrottled",

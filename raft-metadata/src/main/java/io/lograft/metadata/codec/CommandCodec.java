@@ -114,6 +114,7 @@ public final class CommandCodec {
             case MetadataCommand.HandOverLeadership handOver -> stored.setHandOver(LeadershipCodec.toProto(handOver));
             case MetadataCommand.ReassignPartitions reassign ->
                 stored.setReassignPartitions(ReassignmentCodec.toProto(reassign));
+            case MetadataCommand.JudgeBroker judge -> stored.setJudgeBroker(VerdictCodec.toProto(judge));
             case MetadataCommand.OfHealing healing -> HealingCodec.write(healing, stored);
             case MetadataCommand.ElectLeaders elect -> stored.setElectLeaders(LeadershipCodec.toProto(elect));
         }
@@ -213,6 +214,7 @@ public final class CommandCodec {
             case MOVE_REPLICAS -> HealingCodec.fromProto(stored.getMoveReplicas());
             case OBSERVE_BROKER -> HealingCodec.fromProto(stored.getObserveBroker());
             case SET_MAINTENANCE -> HealingCodec.fromProto(stored.getSetMaintenance());
+            case JUDGE_BROKER -> VerdictCodec.fromProto(stored.getJudgeBroker());
             case RETIRE_BROKER -> HealingCodec.fromProto(stored.getRetireBroker());
             case COMMAND_NOT_SET -> throw new UnknownMetadataException("a command that names nothing");
         };

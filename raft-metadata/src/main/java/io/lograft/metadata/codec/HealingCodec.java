@@ -80,7 +80,8 @@ final class HealingCodec {
                 new HealingState.Observed(
                         stored.getDownSinceMs(), offline, stored.getIsFilling(), stored.getObstacle()),
                 stored.getMaintenanceUntilMs(),
-                stored.hasRetirement() ? Optional.of(retirement(stored.getRetirement())) : Optional.empty());
+                stored.hasRetirement() ? Optional.of(retirement(stored.getRetirement())) : Optional.empty(),
+                VerdictCodec.fromProto(stored.getVerdictsList()));
     }
 
     static MoveReason fromProto(StoredMoveReason stored) {
@@ -103,7 +104,8 @@ final class HealingCodec {
                 .setDownSinceMs(observed.downSinceMs())
                 .setIsFilling(observed.isFilling())
                 .setObstacle(observed.obstacle())
-                .setMaintenanceUntilMs(state.maintenanceUntilMs());
+                .setMaintenanceUntilMs(state.maintenanceUntilMs())
+                .addAllVerdicts(VerdictCodec.toProto(state.verdicts()));
         observed.offlineSinceMs()
                 .forEach((directory, sinceMs) -> stored.addOfflineDirectoriesBuilder()
                         .setDirectory(ProtoFields.bytes(directory))

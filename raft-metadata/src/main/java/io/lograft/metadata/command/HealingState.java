@@ -11,10 +11,16 @@ import java.util.TreeMap;
  * controller continues where the last one stopped. Times are milliseconds since 1970.
  *
  * @param maintenanceUntilMs the broker does not count as dead before this time; 0 for no maintenance
+ * @param verdicts at most one about the whole broker, and one about each log directory
  */
-public record HealingState(Observed observed, long maintenanceUntilMs, Optional<Retirement> retirement) {
+public record HealingState(
+        Observed observed, long maintenanceUntilMs, Optional<Retirement> retirement, List<HealthVerdict> verdicts) {
     /** The state of every broker below metadata version 6. */
-    public static final HealingState NONE = new HealingState(Observed.NOTHING, 0, Optional.empty());
+    public static final HealingState NONE = new HealingState(Observed.NOTHING, 0, Optional.empty(), List.of());
+
+    public HealingState {
+        verdicts = List.copyOf(verdicts);
+    }
 
     /**
      * The part that the controller writes by itself.
@@ -34,15 +40,19 @@ public record HealingState(Observed observed, long maintenanceUntilMs, Optional<
     }
 
     public HealingState with(Observed changed) {
-        return new HealingState(changed, maintenanceUntilMs, retirement);
+        return new HealingState(changed, maintenanceUntilMs, retirement, verdicts);
     }
 
     public HealingState withMaintenanceUntil(long untilMs) {
-        return new HealingState(observed, untilMs, retirement);
+        return new HealingState(observed, untilMs, retirement, verdicts);
     }
 
     public HealingState withRetirement(Optional<Retirement> changed) {
-        return new HealingState(observed, maintenanceUntilMs, changed);
+        return new HealingState(observed, maintenanceUntilMs, changed, verdicts);
+    }
+
+    public HealingState withVerdicts(List<HealthVerdict> changed) {
+        return new HealingState(observed, maintenanceUntilMs, retirement, changed);
     }
 
     /** The state once the broker is live again. A later failure gets the whole waiting time. */

@@ -2,6 +2,7 @@ package io.lograft.metadata.command;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.metadata.setting.BalanceSettingTable;
+import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
@@ -280,6 +281,9 @@ public sealed interface MetadataCommand {
 
         @Override
         public int neededVersion() {
+            if (set.keySet().stream().anyMatch(HealthSettingTable::has)) {
+                return MetadataVersion.BROKER_HEALTH;
+            }
             if (set.keySet().stream().anyMatch(BalanceSettingTable::has)) {
                 return MetadataVersion.STORED_PROCEDURES;
             }
@@ -423,4 +427,16 @@ public sealed interface MetadataCommand {
 
     /** Orders that a broker leaves the cluster. An empty order takes that back. */
     record RetireBroker(BrokerId broker, Optional<Retirement> order) implements OfHealing {}
+
+    /** Replaces the verdicts on a broker's health, and moves all leaderships and ISRs accordingly in the same step. */
+    record JudgeBroker(BrokerRef broker, List<HealthVerdict> verdicts) implements MetadataCommand {
+        public JudgeBroker {
+            verdicts = List.copyOf(verdicts);
+        }
+
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.BROKER_HEALTH;
+        }
+    }
 }

@@ -34,7 +34,8 @@ import java.util.Set;
  *       transactions, the topic {@code __schemas}, ACLs on subjects, the schema registry of a mirror's source,
  *       {@link MetadataCommand.OfHealing} with {@link HealingState}, {@link MoveReason} and pinned
  *       partitions, the settings of balancing, and what else refers to {@link #STORED_PROCEDURES}</td></tr>
- *   <tr><td>7</td><td>what refers to {@link #BROKER_HEALTH}</td></tr>
+ *   <tr><td>7</td><td>{@link MetadataCommand.JudgeBroker} with {@link HealthVerdict}, the settings for sick
+ *       brokers, and what else refers to {@link #BROKER_HEALTH}</td></tr>
  * </table>
  */
 public final class MetadataVersion {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Admits a broker process under an id: a fresh broker epoch, and its former self is fenced in the same step. */
+/**
+ * Admits a broker process under an id. It gets a fresh broker epoch and no verdicts on its health, and its former self is
+ * fenced in the same step.
+ */
 final class BrokerRegistration {
     private static final int PORT_MAX = 65_535;
 
@@ -53,7 +56,8 @@ final class BrokerRegistration {
                 false,
                 former.map(BrokerImage::lastUnfencedEpoch).orElse(-1L),
                 List.of(),
-                former.map(known -> HealingChange.afterRestart(image, known)).orElse(HealingState.NONE));
+                former.map(known -> HealingChange.afterRestart(image, known).withVerdicts(List.of()))
+                        .orElse(HealingState.NONE));
         Decision settled = BrokerChange.settle(image, index, List.of(broker), Map.of());
         return new Decision(settled.records(), CommandReply.ok(new CommandReply.Registered(index)));
     }

@@ -61,7 +61,7 @@ final class LeaderElections {
                     ErrorCode.NO_ELIGIBLE_LEADER,
                     name + ": its preferred replica, broker " + preferred + ", "
                             + (partition.isr().contains(preferred)
-                                    ? "is fenced or draining"
+                                    ? "is fenced, draining or sick"
                                     : "is not in the ISR " + partition.isr()));
         }
         PartitionDraft draft = new PartitionDraft(topic, partition);

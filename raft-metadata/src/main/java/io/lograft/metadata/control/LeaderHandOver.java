@@ -23,7 +23,7 @@ import java.util.Optional;
  * else                                      refused
  * </pre>
  *
- * Brokers that drain are no successors.
+ * Brokers that drain are no successors, and neither are replicas that are sicker than the leader.
  */
 final class LeaderHandOver {
     private final ClusterImage image;
@@ -54,8 +54,9 @@ final class LeaderHandOver {
         }
         BrokerId leader = request.leader().id();
         PartitionDraft draft = new PartitionDraft(topic, partition);
-        List<BrokerId> inSync = choice.successors(draft, partition.isr(), leader);
-        List<BrokerId> eligible = choice.successors(draft, partition.eligible(), leader);
+        SickReplicas sick = new SickReplicas(image, partition);
+        List<BrokerId> inSync = sick.fitToSucceed(choice.successors(draft, partition.isr(), leader));
+        List<BrokerId> eligible = sick.fitToSucceed(choice.successors(draft, partition.eligible(), leader));
         if (!inSync.isEmpty()) {
             List<BrokerId> others = partition.isr().stream()
                     .filter(member -> !member.equals(leader))

@@ -30,6 +30,10 @@ public final class MetadataControl {
         if (!isFormed && !(command instanceof MetadataCommand.FormCluster)) {
             return Decision.refused(ErrorCode.UNAVAILABLE, "the cluster is not formed yet");
         }
+        return HealthChange.enforce(image, index, byItsRules(image, index, command));
+    }
+
+    private static Decision byItsRules(ClusterImage image, long index, MetadataCommand command) {
         return switch (command) {
             case MetadataCommand.NoOp noOp -> new Decision(List.of(), CommandReply.OK);
             case MetadataCommand.FormCluster form -> form(image, form);
@@ -66,6 +70,7 @@ public final class MetadataControl {
             case MetadataCommand.ReassignPartitions reassign ->
                 MissingReplicas.yieldTo(image, Reassignments.decide(image, reassign));
             case MetadataCommand.ElectLeaders elect -> LeaderElections.decide(image, elect);
+            case MetadataCommand.JudgeBroker judge -> HealthChange.judge(image, judge);
             case MetadataCommand.OfHealing healing -> HealingChange.decide(image, healing);
         };
     }

@@ -53,7 +53,7 @@ public final class PreferredLeaders {
         return choice.isLive(replica) && choice.isWanted(replica);
     }
 
-    /** True where the first in assignment could lead now, and another does. */
+    /** True where the first in assignment could lead now, and another does that is no healthier. */
     static boolean isMisplaced(ClusterImage image, PartitionImage partition) {
         ReplicaAssignment preferred = partition.replicas().get(0);
         BrokerId broker = preferred.broker();
@@ -61,6 +61,7 @@ public final class PreferredLeaders {
                 && !partition.isLedBy(broker)
                 && partition.isr().contains(broker)
                 && image.broker(broker).map(BrokerImage::isAvailable).orElse(false)
-                && isUsable(new LeaderChoice(image), preferred);
+                && isUsable(new LeaderChoice(image), preferred)
+                && !new SickReplicas(image, partition).isSickerThanLeader(broker);
     }
 }

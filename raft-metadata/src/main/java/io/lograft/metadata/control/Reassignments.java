@@ -1,6 +1,7 @@
 package io.lograft.metadata.control;
 
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataCommand.ReassignPartitions;
 import io.lograft.metadata.command.MetadataVersion;
@@ -86,6 +87,9 @@ final class Reassignments {
         }
         if (!broker.isAvailable()) {
             return Optional.of(broker.fenced() ? "is fenced" : "is draining");
+        }
+        if (!broker.isHealthy(DirectoryId.UNASSIGNED)) {
+            return Optional.of("is sick or on probation");
         }
         return Optional.of(broker.isRetiring() ? "is being decommissioned" : "has no log directory with room");
     }

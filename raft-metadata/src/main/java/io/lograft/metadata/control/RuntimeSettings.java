@@ -8,6 +8,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
+import io.lograft.metadata.setting.HealthSettingTable;
 import io.lograft.metadata.setting.ReplicationSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.metadata.setting.SettingTable;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Decides changes of the settings of running brokers and of groups, and says which values follow from them. */
@@ -112,6 +114,9 @@ public final class RuntimeSettings {
         if (setting == null) {
             return Optional.of(CommandReply.refused(ErrorCode.INVALID_CONFIG, unknown(kind, key)));
         }
+        if (HealthSettingTable.has(key) && version < MetadataVersion.BROKER_HEALTH) {
+            return Optional.of(TopicRules.tooNew("this change of " + key, MetadataVersion.BROKER_HEALTH, version));
+        }
         if (BalanceSettingTable.has(key) && version < MetadataVersion.STORED_PROCEDURES) {
             return Optional.of(TopicRules.tooNew("this change of " + key, MetadataVersion.STORED_PROCEDURES, version));
         }
@@ -143,5 +148,21 @@ public final class RuntimeSettings {
                 ? "a group has no " + setting + ", only " + known
                 : setting + " cannot be changed while brokers run, only " + known
                         + "; others are set in each broker's file";
+    }
+
+    /**
+     * The plain value of a broker's setting. Its own value in the metadata comes first, then that for all brokers, then
+     * the one that it was started with, and then the default.
+     */
+    public static Optional<String> ofBroker(
+            ClusterImage image,
+            BrokerId broker,
+            Setting<?> setting,
+            Function<Setting<?>, Optional<String>> configured) {
+        return Stream.of(SettingsOwner.broker(broker), SettingsOwner.ALL_BROKERS)
+                .flatMap(owner -> Stream.ofNullable(image.settings(owner).get(setting.key())))
+                .findFirst()
+                .or(() -> configured.apply(setting))
+                .or(setting::defaultText);
     }
 }

@@ -4,9 +4,12 @@ import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerDirectories;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Fitness;
 import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord.BrokerRecord;
 import io.lograft.model.BrokerId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -158,8 +161,40 @@ public record BrokerImage(
         return isAvailable() && directories.isUsable(directory) && directories.hasRoom(directory);
     }
 
-    /** True where it may get new replicas: it is available, stays, and one of its directories takes records. */
+    /** True where it may get new replicas: it is available, stays, and a healthy directory takes records. */
     public boolean isAvailableForMore() {
-        return isAvailable() && !isRetiring() && directories.hasRoom(DirectoryId.UNASSIGNED);
+        return isAvailable()
+                && !isRetiring()
+                && directories.hasRoom(DirectoryId.UNASSIGNED)
+                && isHealthy(DirectoryId.UNASSIGNED);
+    }
+
+    /** The controller's verdicts on its health. Those of a fenced broker are out of date, and do not count. */
+    public List<HealthVerdict> verdicts() {
+        return fenced ? List.of() : healing.verdicts();
+    }
+
+    /** How well a replica in that directory can serve. One without a directory will get the broker's best. */
+    public Fitness fitness(DirectoryId directory) {
+        if (verdicts().isEmpty()) {
+            return Fitness.HEALTHY;
+        }
+        List<DirectoryId> places = directory.isAssigned() ? List.of(directory) : directories.usable();
+        return places.stream()
+                .map(this::worstVerdict)
+                .min(Comparator.naturalOrder())
+                .orElse(Fitness.HEALTHY);
+    }
+
+    public boolean isHealthy(DirectoryId directory) {
+        return fitness(directory) == Fitness.HEALTHY;
+    }
+
+    private Fitness worstVerdict(DirectoryId directory) {
+        return verdicts().stream()
+                .filter(verdict -> verdict.covers(directory))
+                .map(HealthVerdict::fitness)
+                .max(Comparator.naturalOrder())
+                .orElse(Fitness.HEALTHY);
     }
 }

@@ -1,6 +1,7 @@
 package io.lograft.metadata.image;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.ClusterRecord;
 import io.lograft.metadata.command.MetadataRecord.ProducerIdsRecord;
@@ -13,6 +14,7 @@ import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -172,11 +174,12 @@ public final class ClusterImage {
                 .toList();
     }
 
-    /** True for the live broker with the lowest id, which does the cluster's chores in remote storage. */
+    /** True for the broker that does the cluster's chores: of the healthiest live ones, that with the lowest id. */
     public boolean isFirstLive(BrokerId broker) {
         return replicaBrokers().stream()
                 .filter(BrokerImage::isLive)
-                .findFirst()
+                .min(Comparator.comparing((BrokerImage live) -> live.fitness(DirectoryId.UNASSIGNED))
+                        .thenComparing(BrokerImage::id))
                 .filter(first -> first.id().equals(broker))
                 .isPresent();
     }

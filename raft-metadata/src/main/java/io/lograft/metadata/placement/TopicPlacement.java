@@ -38,7 +38,7 @@ public final class TopicPlacement {
     public static List<List<BrokerId>> place(ClusterImage image, int partitionCount, int replicationFactor, long seed) {
         Racks<BrokerId> racks = new Racks<>(image::rack);
         List<BrokerId> some = withRoom(image);
-        // Brokers without room for a log get replicas only if there are too few others.
+        // Brokers that are sick or have no room get replicas only if there are too few others.
         List<BrokerId> brokers = racks.alternating(
                 some.size() >= replicationFactor
                         ? some
@@ -56,7 +56,7 @@ public final class TopicPlacement {
                 followers.add(brokers.get((first + step) % count));
             }
             List<BrokerId> replicas = racks.fill(List.of(brokers.get(first)), followers, replicationFactor);
-            // A broker without room for a log leads only if no other can.
+            // Such a broker leads only if no other can.
             replicas.sort(Comparator.comparing(broker -> !some.contains(broker)));
             partitions.add(replicas);
         }

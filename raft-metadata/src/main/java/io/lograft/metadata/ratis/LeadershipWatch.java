@@ -38,6 +38,7 @@ final class LeadershipWatch implements AutoCloseable {
 
     private volatile boolean isStarted;
     private final LostConnections connections = new LostConnections();
+    private final StuckLeaderLog stuckLog = new StuckLeaderLog();
     private long leaderSeenMs;
     private long unstuckSeenMs;
     private boolean isForming;
@@ -57,6 +58,7 @@ final class LeadershipWatch implements AutoCloseable {
         repeat(LOOK_PERIOD_MS, this::check);
         repeat(LOOK_PERIOD_MS, this::reconnect);
         repeat(LOOK_PERIOD_MS, this::stepDownIfStuck);
+        repeat(LOOK_PERIOD_MS, this::handOverIfStuck);
         repeat(CONNECT_PERIOD_MS, connectFollowers);
         repeat(timings.noOpPeriodMs(), this::writeNoOp);
         repeat(timings.snapshotPeriodMs(), this::makeCheckpoint);
@@ -189,7 +191,7 @@ final class LeadershipWatch implements AutoCloseable {
     }
 
     /**
-     * A leader whose disk hangs before its first commit never becomes the controller, so {@link #writeNoOp} does not
+     * A leader whose disk hangs before its first commit never becomes the controller, so {@link #handOverIfStuck} does not
      * find it out. One that only waits for a follower to catch up, or applies a long log, stays: an election would not
      * speed that up.
      */
@@ -211,12 +213,21 @@ final class LeadershipWatch implements AutoCloseable {
         }
     }
 
+    private void handOverIfStuck() {
+        if (isController() && stuckLog.observe(quorum.status(), nowMs())) {
+            quorum.handOver(HAND_OVER_MS);
+            LOG.warn(
+                    "handing over as the controller: a command has waited {} ms for this voter's disk",
+                    StuckLeaderLog.PATIENCE_MS);
+        }
+    }
+
     private void writeNoOp() {
         if (isController()) {
             var unused = quorum.submit(new MetadataCommand.NoOp()).whenComplete((reply, failure) -> {
                 if (failure != null || !reply.isOk()) {
                     LOG.warn("the periodic empty command was not committed: {}", failure == null ? reply : failure);
-                    // A leader whose disk hangs commits nothing, while its heartbeats keep all others from an election.
+                    // Whatever keeps this leader from committing may not affect the next one.
                     quorum.handOver(HAND_OVER_MS);
                 }
             });

@@ -11,6 +11,7 @@ public enum SettingSection {
     RECORDS("Records"),
     SCHEMAS("Schema validation"),
     REPLICATION("Replication"),
+    HEALTH("Sick brokers"),
     BALANCE("Healing and balancing"),
     GROUPS("Consumer groups"),
     TRANSACTIONS("Transactions"),

@@ -65,6 +65,7 @@ public final class SettingTable {
             case RECORDS -> RecordSettingTable.ROWS;
             case SCHEMAS -> SchemaSettingTable.ROWS;
             case REPLICATION -> ReplicationSettingTable.ROWS;
+            case HEALTH -> HealthSettingTable.ROWS;
             case BALANCE -> BalanceSettingTable.ROWS;
             case GROUPS -> GroupSettingTable.ROWS;
             case TRANSACTIONS -> TransactionSettingTable.ROWS;

@@ -20,6 +20,7 @@ import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostMember;
 import io.lograft.metadata.command.LostReplica;
@@ -301,6 +302,15 @@ final class CodecGoldenTest {
                 new MetadataCommand.ChangeTopics(List.of(
                         new MetadataCommand.AddPartitions("orders", 12, -6),
                         new MetadataCommand.AddPartitions("billing", 2, 3))),
+                new MetadataCommand.JudgeBroker(
+                        REF,
+                        List.of(new HealthVerdict(
+                                DIRECTORY,
+                                HealthVerdict.Kind.HUNG_DISK,
+                                "it hangs",
+                                HealthVerdict.Stage.EXCLUDED,
+                                7_000,
+                                15_000))),
                 new MetadataCommand.ForgetBroker(REF),
                 new MetadataCommand.AnnounceKafkaAddresses(REF, List.of(ADDRESS)),
                 new MetadataCommand.PlaceTopic(

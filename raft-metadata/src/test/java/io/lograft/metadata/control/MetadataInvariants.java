@@ -46,7 +46,7 @@ public final class MetadataInvariants {
                 Supplier<String> what = () -> "partition " + id + " after " + after.index() + ": " + partition;
                 checkState(what, after, topic, partition);
                 checkLeader(what, after, id, partition);
-                before.partition(id).ifPresent(former -> checkStep(what, command, topic, former, partition));
+                before.partition(id).ifPresent(former -> checkStep(what, command, after, topic, former, partition));
             }
         }
     }
@@ -122,6 +122,7 @@ public final class MetadataInvariants {
     private static void checkStep(
             Supplier<String> state,
             MetadataCommand command,
+            ClusterImage image,
             TopicImage topic,
             PartitionImage before,
             PartitionImage after) {
@@ -135,7 +136,11 @@ public final class MetadataInvariants {
         if (after.hasLeader() && after.leader() != before.leader()) {
             assertThat(after.leaderEpoch()).as(what).isEqualTo(before.leaderEpoch() + 1);
         }
-        checkReplicas(what, command, before, after);
+        checkReplicas(what, command, image, before, after);
+        if (command instanceof MetadataCommand.JudgeBroker) {
+            assertThat(after.hasLeader()).as(what).isTrue();
+            assertThat(topic.isBelowMinimum(after)).as(what).isEqualTo(topic.isBelowMinimum(before));
+        }
         checkCopies(what, topic, before, after);
         boolean isSafe = !after.hasLeader()
                 || before.isr().contains(new BrokerId(after.leader()))
@@ -158,14 +163,21 @@ public final class MetadataInvariants {
      * Then a leadership begins, as what a leader knows of a replica must not outlive the replica.
      */
     private static void checkReplicas(
-            Supplier<String> what, MetadataCommand command, PartitionImage before, PartitionImage after) {
+            Supplier<String> what,
+            MetadataCommand command,
+            ClusterImage image,
+            PartitionImage before,
+            PartitionImage after) {
         boolean isAsked = command instanceof MetadataCommand.ReassignPartitions
                 || command instanceof MetadataCommand.MoveReplicas
                 || command instanceof MetadataCommand.AddMissingReplicas;
         if (!before.replicaIds().equals(after.replicaIds()) && !isAsked) {
             assertThat(before.reassignment().map(Reassignment::target)).as(what).contains(after.replicaIds());
             assertThat(after.reassignment()).as(what).isEmpty();
-            assertThat(after.isr()).as(what).isEqualTo(after.replicaIds());
+            assertThat(after.replicas())
+                    .as(what)
+                    .allMatch(replica -> after.isr().contains(replica.broker())
+                            || !image.brokers().get(replica.broker()).isHealthy(replica.directory()));
         }
         if (!after.replicaIds().containsAll(before.replicaIds())) {
             assertThat(!after.hasLeader() || after.leaderEpoch() > before.leaderEpoch())

@@ -16,6 +16,7 @@ import io.lograft.metadata.command.DirectoryAssignment;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.HandOverRequest;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.IsrProposal;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -96,6 +98,39 @@ final class RandomCommandsTest {
                         ErrorCode.TOPIC_ALREADY_EXISTS);
         assertThat(finished).as("seed " + seed + ": reassignments at their end").isPositive();
         assertThat(unclean).as("seed " + seed + ": leaders after a power loss").isPositive();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void verdictsOnHealthBreakNoInvariantAndEveryCommandObeysThem(long seed) {
+        Random random = new Random(seed);
+        MetadataWorld world = MetadataWorld.withBrokers(3);
+        for (int step = 0; step < STEPS / 2; step++) {
+            world.submit(step % 5 == 0 ? judge(random, world.image()) : command(random, world.image()));
+            for (TopicImage topic : world.image().topics()) {
+                assertThat(topic.partitions())
+                        .allMatch(partition -> new SickReplicas(world.image(), partition)
+                                .settle(topic)
+                                .equals(partition));
+            }
+        }
+        assertReplays(world);
+    }
+
+    private static MetadataCommand judge(Random random, ClusterImage image) {
+        BrokerRef broker = broker(random, image);
+        List<HealthVerdict> verdicts = Stream.concat(
+                        directories(image, broker).stream(), Stream.of(DirectoryId.UNASSIGNED))
+                .filter(directory -> random.nextBoolean())
+                .map(directory -> new HealthVerdict(
+                        directory,
+                        List.of(HealthVerdict.Kind.values()).get(random.nextInt(4)),
+                        "it ails",
+                        List.of(HealthVerdict.Stage.values()).get(random.nextInt(4)),
+                        1,
+                        2))
+                .toList();
+        return new MetadataCommand.JudgeBroker(broker, verdicts);
     }
 
     /** The records, by way of their bytes, lead to the same image again; so do those of the last image alone. */

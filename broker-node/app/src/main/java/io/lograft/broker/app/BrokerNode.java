@@ -40,6 +40,7 @@ import io.lograft.broker.gateway.LogServiceApi;
 import io.lograft.broker.gateway.OwnClients;
 import io.lograft.broker.gateway.ReadBudget;
 import io.lograft.broker.group.runtime.GroupCoordinators;
+import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.host.DirectoryAdmin;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
@@ -136,6 +137,10 @@ public final class BrokerNode implements AutoCloseable {
             SettingsAnnouncer announcer = new SettingsAnnouncer(node.config, node.serviceParts.session());
             node.insight.start(node.metadataLoop, announcer);
             node.balance.start(node.metrics);
+            node.controller.judgeHealth(
+                    node.member.vitals()::latest,
+                    image -> HealthSettings.of(
+                            image, node.config.brokerId(), node.serviceParts.settings()::startedWith));
             new NodeCopyRates(node.member, node.metrics, node.balance::settings).start();
             VoterPorts.checkRaftListener(node.config);
             node.kafka.reserve(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
@@ -427,6 +432,7 @@ public final class BrokerNode implements AutoCloseable {
         mirrors.runtime().close();
         logService.close();
         member.moves().close();
+        member.links().close();
         session.close();
         compactor.close();
         kafka.close();

@@ -5,6 +5,7 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.ClockAgreement;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.host.DirectoryHosts;
+import io.lograft.broker.host.LogStorage;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
@@ -37,6 +38,16 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
             File disk = directory.toFile();
             metrics.register(Metric.DIRECTORY_FREE_BYTES, directory.toString(), disk::getUsableSpace);
             metrics.register(Metric.DIRECTORY_DISK_BYTES, directory.toString(), disk::getTotalSpace);
+        }
+        for (LogStorage storage : storages.opened()) {
+            metrics.register(
+                    Metric.DIRECTORY_OLDEST_OPERATION,
+                    storage.toString(),
+                    () -> storage.timing().oldestMs() / 1e3);
+            metrics.register(
+                    Metric.DIRECTORY_FSYNC,
+                    storage.toString(),
+                    () -> Math.max(0, storage.timing().fsyncMs()) / 1e3);
         }
         metrics.register(
                 Metric.LOG_BYTES,

@@ -19,6 +19,7 @@ import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.group.GroupStanding;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.broker.metrics.Metric;
+import io.lograft.broker.metrics.MetricFamily;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.GroupLags;
 import io.lograft.broker.monitoring.HistoryRecorder;
@@ -149,10 +150,18 @@ final class NodeInsight implements AutoCloseable {
         return metrics.scrape()
                 + gatekeeper.requests().metrics()
                 + gatekeeper.clients().metrics()
+                + sickBrokers(image)
                 + lags
                 + queues.metrics().join()
                 + backlog.join().metrics(clock.wallMs())
                 + (detail == HttpEndpoints.Detail.TOPICS ? traffic.metrics(image) : "");
+    }
+
+    /** Every broker reports on all, because a sick one may not answer its own scrape. */
+    private static String sickBrokers(ClusterImage image) {
+        MetricFamily family = new MetricFamily(Metric.IS_SICK);
+        image.brokers().forEach((id, broker) -> family.add(broker.verdicts().isEmpty() ? 0 : 1, id.toString()));
+        return family.text();
     }
 
     private void sampleHistory(long wallMs) {

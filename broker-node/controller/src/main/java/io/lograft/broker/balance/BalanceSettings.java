@@ -2,7 +2,7 @@ package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.MoveReason;
-import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.BalanceSettingTable;
@@ -11,7 +11,6 @@ import io.lograft.model.BrokerId;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The settings of healing and balancing, and the times and limits that follow from them.
@@ -48,12 +47,8 @@ public record BalanceSettings(Mode mode, long deadAfterMs, int diskPercent, long
      */
     public static BalanceSettings of(
             ClusterImage image, BrokerId broker, Function<Setting<?>, Optional<String>> configured) {
-        Function<Setting<?>, Optional<String>> text = setting -> Stream.of(
-                        SettingsOwner.broker(broker), SettingsOwner.ALL_BROKERS)
-                .flatMap(owner -> Stream.ofNullable(image.settings(owner).get(setting.key())))
-                .findFirst()
-                .or(() -> configured.apply(setting))
-                .or(setting::defaultText);
+        Function<Setting<?>, Optional<String>> text =
+                setting -> RuntimeSettings.ofBroker(image, broker, setting, configured);
         Mode mode = text.apply(BalanceSettingTable.MODE)
                 .map(word -> Mode.valueOf(word.toUpperCase(Locale.ROOT)))
                 .orElse(image.healsByDefault() ? Mode.HEAL : Mode.ADVISE);

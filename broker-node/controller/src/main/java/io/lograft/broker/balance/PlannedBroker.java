@@ -84,6 +84,7 @@ final class PlannedBroker {
     /** The emptiest disk that stays within this share with so many more bytes. A disk without a report has room. */
     Optional<PlannedDisk> diskFor(long bytes, double shareMax) {
         return disks.stream()
+                .filter(disk -> image.isHealthy(disk.id()))
                 .filter(disk -> image.directories().hasRoom(disk.id()) && disk.peakShare(bytes) <= shareMax)
                 .min(Comparator.comparingDouble(disk -> disk.peakShare(bytes)));
     }

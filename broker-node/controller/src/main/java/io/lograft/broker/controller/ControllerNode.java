@@ -4,10 +4,12 @@ import io.grpc.BindableService;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.TimeLimit;
 import io.lograft.broker.concurrent.Workers;
+import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.LeadershipListener;
 import io.lograft.metadata.ratis.MetadataQuorum;
 import io.lograft.metadata.ratis.QuorumConfig;
@@ -18,6 +20,7 @@ import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.BrokerVitals;
 import io.lograft.proto.v1.DescribeVoterResponse;
 import io.lograft.wire.GrpcErrors;
 import java.io.IOException;
@@ -30,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,6 +113,15 @@ public final class ControllerNode implements AutoCloseable {
         this.service = new ControllerServiceApi(self, loop, runtime, registrations, new Facts(facts));
         VoterChanges changes = new VoterChanges(self, loop, channels::channelTo, runtime::image);
         this.quorumService = new QuorumServiceApi(self, loop, changes, announcer, this::running, this::prepare);
+    }
+
+    /**
+     * Looks for sick brokers from now on, whenever this broker is the controller.
+     *
+     * @param ownVitals of this broker, whose heartbeats do not arrive while its network thread is blocked
+     */
+    public void judgeHealth(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
+        runtime.health().start(ownVitals, settings);
     }
 
     /** Commits a command of the controller itself. It is refused unless this broker is the controller. */

@@ -55,6 +55,7 @@ final class ControllerRuntime implements CommittedListener {
     private final Map<BrokerId, SessionPeer> sessions = new HashMap<>();
     private final ControllerWaiters waiters;
     private final ReachWatch reach;
+    private final HealthRuntime health;
     private final VersionRaiser versions = new VersionRaiser(this);
     private volatile NavigableMap<BrokerId, Long> wrongClocks = new TreeMap<>();
     private Supplier<Optional<SessionResponse>> greeting = Optional::empty;
@@ -89,6 +90,7 @@ final class ControllerRuntime implements CommittedListener {
         this.waiters = new ControllerWaiters(loop);
         // Twice what a broker has to come to a new controller, as on a busy machine all of them may be late.
         this.reach = new ReachWatch(settings.liveness().sessionTimeoutMs() * 2);
+        this.health = new HealthRuntime(self, loop, this, settings.liveness().sessionTimeoutMs());
         loop.scheduleEvery(TICK_MS, this::tick);
         loop.scheduleEvery(REACH_LOOK_MS, this::handOverIfUnreachable);
         loop.scheduleEvery(CLOCKS_LOOK_MS, this::compareClocks);
@@ -181,6 +183,7 @@ final class ControllerRuntime implements CommittedListener {
     private void elected(long newTerm) {
         isController = true;
         term = newTerm;
+        health.beginTerm();
         LOG.info("broker {} is the controller of term {}, at index {}", self, newTerm, image.index());
         List<LivenessEffect> effects = new ArrayList<>();
         liveness.elected(image, lastOtherLeader, loop.clock().nowMs(), effects);
@@ -281,6 +284,19 @@ final class ControllerRuntime implements CommittedListener {
                             : "check listeners and advertised.address of this broker");
             var unused = voting.handOver(HAND_OVER_MS);
         }
+    }
+
+    /** Hands over to another voter, if there is one. */
+    void resign(String reason) {
+        Quorum voting = quorum;
+        if (voting != null) {
+            var unused = voting.handOver(HAND_OVER_MS);
+            LOG.warn("handing over as the controller: {}", reason);
+        }
+    }
+
+    HealthRuntime health() {
+        return health;
     }
 
     private void execute(List<LivenessEffect> effects) {

@@ -115,7 +115,10 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
 
         private void dispatch(SessionRequest request) {
             switch (request.getMessageCase()) {
-                case HEARTBEAT -> runtime.heartbeat(peer, request.getHeartbeat().getWallMs());
+                case HEARTBEAT -> {
+                    runtime.heartbeat(peer, request.getHeartbeat().getWallMs());
+                    runtime.health().report(peer.ref(), request.getHeartbeat().getVitals());
+                }
                 case ISR_PROPOSALS ->
                     runtime.propose(peer, (MetadataCommand.AlterIsr) decode(request.getIsrProposals()));
                 case UNFENCE -> runtime.unfence(peer, (MetadataCommand.UnfenceBroker) decode(request.getUnfence()));
@@ -239,6 +242,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AddMissingReplicas add -> false;
             case MetadataCommand.MoveReplicas move -> false;
             case MetadataCommand.ObserveBroker observe -> false;
+            case MetadataCommand.JudgeBroker judge -> false;
             case MetadataCommand.SetMaintenance maintenance -> true;
             case MetadataCommand.RetireBroker retire -> true;
             case MetadataCommand.ForgetBroker forget -> true;

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +25,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     private final Clock clock;
     private final BoundedMailbox mailbox;
     private final Runnable workArrived;
+    private final AtomicLong steps = new AtomicLong();
     /** Null for a loop that others run. */
     private Thread ownThread;
     /** The own one. A loop that others run has the caller of {@link #runBatch} during that call, and else null. */
@@ -147,10 +149,20 @@ public final class EventLoop implements Executor, AutoCloseable {
 
     /** Lets the work of {@link #whileBusy} run now if it is due. A long task calls this between its steps. */
     public void checkIn() {
+        countStep();
         if (urgent != null && clock.nowMs() - busySinceMs >= urgentPeriodMs) {
             busySinceMs = clock.nowMs();
             urgent.run();
         }
+    }
+
+    /** Rises with each task, timer and {@link #checkIn}, which tells a busy loop from a stalled one. Any thread. */
+    public long stepCount() {
+        return steps.getOpaque();
+    }
+
+    private void countStep() {
+        steps.setOpaque(steps.getPlain() + 1);
     }
 
     /** Runs a task once, after at least {@code delayMs}. Any thread. */
@@ -228,6 +240,7 @@ public final class EventLoop implements Executor, AutoCloseable {
                 continue;
             }
             task.run();
+            countStep();
             if (timer.periodMs > 0 && timer.task != null) {
                 timer.dueMs = clock.nowMs() + timer.periodMs;
                 add(timer);

@@ -23,6 +23,12 @@ public enum Metric {
             Type.GAUGE,
             "lograft_unclean_partitions",
             "Partitions whose current leader was elected uncleanly."),
+    IS_SICK(
+            Section.CLUSTER,
+            Type.GAUGE,
+            "lograft_broker_is_sick",
+            "1 for a live broker with a hung or slow disk, a blocked thread or a broken link, and during its probation.",
+            "broker_id"),
     BROKERS_NOT_LIVE(
             Section.CLUSTER,
             Type.GAUGE,
@@ -376,6 +382,18 @@ public enum Metric {
             "directory"),
     OFFLINE_DIRECTORIES(
             Section.DISKS, Type.GAUGE, "lograft_offline_log_directories", "Log directories that cannot be used."),
+    DIRECTORY_OLDEST_OPERATION(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_log_directory_oldest_operation_seconds",
+            "The age of the oldest running read, write or fsync in a log directory.",
+            "directory"),
+    DIRECTORY_FSYNC(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_log_directory_fsync_seconds",
+            "The usual time of a log directory's fsyncs in the last seconds, or 0 if there were too few.",
+            "directory"),
     FULL_DIRECTORIES(
             Section.DISKS,
             Type.GAUGE,

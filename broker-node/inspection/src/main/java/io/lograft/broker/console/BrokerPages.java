@@ -7,6 +7,7 @@ import io.lograft.broker.report.BalanceJson;
 import io.lograft.broker.report.BrokerFindings;
 import io.lograft.broker.report.ClusterJson;
 import io.lograft.broker.report.Json;
+import io.lograft.broker.report.SicknessFindings;
 import io.lograft.client.Admin;
 import io.lograft.client.BalanceDescription;
 import io.lograft.client.ClusterDescription;
@@ -55,7 +56,7 @@ record BrokerPages(Visit visit) {
         Optional<OwnView> own = Optional.empty();
         Optional<String> silence = Optional.empty();
         try {
-            own = broker.isFenced() ? Optional.empty() : Optional.of(own(broker.id()));
+            own = broker.isFenced() ? Optional.empty() : Optional.of(own(broker));
         } catch (LograftException failed) {
             if (failed.code().isDenial()) {
                 throw failed;
@@ -84,12 +85,14 @@ record BrokerPages(Visit visit) {
                 });
     }
 
-    private OwnView own(int id) {
+    private OwnView own(ClusterDescription.Broker broker) {
+        SicknessFindings.checkAnswers(broker);
+        int id = broker.id();
         Operations operations = visit.admin().operations();
         List<Directory> directories = visit.admin().describeLogDirectories(id).directories().stream()
                 .map(one -> new Directory(
                         one.path(),
-                        one.state(),
+                        SicknessFindings.state(broker, one),
                         one.replicaCount(),
                         one.sizeBytes(),
                         one.usableBytes(),

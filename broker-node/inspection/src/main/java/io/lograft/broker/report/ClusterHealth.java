@@ -40,6 +40,11 @@ public final class ClusterHealth {
             troubles.add(brokers(fenced) + (fenced.size() == 1 ? " is" : " are") + " down"
                     + age.apply(Problem.BROKER_NOT_LIVE));
         }
+        String sickFor = age.apply(Problem.BROKER_SICK);
+        cluster.brokers().stream()
+                .flatMap(broker -> broker.sicknesses().stream())
+                .forEach(sickness -> troubles.add(
+                        sickness.description() + (sickFor.isEmpty() || sickness.isOnProbation() ? "" : "," + sickFor)));
         quorum.ifPresent(known -> addVoters(known, fenced, troubles));
         if (cluster.voters().size() < cluster.gaps().wantedVoterCount()) {
             troubles.add(missingVoters(cluster, age.apply(Problem.VOTER_MISSING)));

@@ -2,6 +2,7 @@ package io.lograft.broker.report;
 
 import io.lograft.client.ClusterDescription;
 import io.lograft.client.TopicDescription;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -20,7 +21,17 @@ public final class ClusterJson {
             boolean controller,
             int replicaCount,
             int leaderCount,
-            long brokerEpoch) {}
+            long brokerEpoch,
+            List<Sickness> sicknesses) {}
+
+    /** A verdict on a broker's health, and what to do about it. */
+    public record Sickness(
+            String kind,
+            String stage,
+            Optional<String> directoryId,
+            String description,
+            Instant sinceMs,
+            Optional<String> next) {}
 
     /** The offsets and the size are empty while the leader does not answer. */
     public record Partition(
@@ -58,7 +69,16 @@ public final class ClusterJson {
                 broker.isController(),
                 broker.replicaCount(),
                 broker.leaderCount(),
-                broker.epoch());
+                broker.epoch(),
+                broker.sicknesses().stream()
+                        .map(one -> new Sickness(
+                                one.kind(),
+                                one.stage(),
+                                Absent.ifEmpty(one.directoryId()),
+                                one.description(),
+                                one.since(),
+                                Absent.ifEmpty(SicknessFindings.advice(one))))
+                        .toList());
     }
 
     /** The state of a broker, in one word. */

@@ -43,6 +43,7 @@ final class PartitionFindings {
             findings.addOffline();
         } else {
             findings.addRefusal();
+            partition.isr().forEach(findings::addIfSick);
         }
         partition.settledReplicas().stream()
                 .filter(broker -> !partition.isr().contains(broker))
@@ -90,6 +91,13 @@ final class PartitionFindings {
                         "free space there")));
     }
 
+    private void addIfSick(int id) {
+        String role = id == partition.leader() ? "is led by broker " : "has an in-sync replica at broker ";
+        broker(id)
+                .flatMap(broker -> SicknessFindings.explain(role + id, broker))
+                .ifPresent(findings::add);
+    }
+
     private void addMissing(int id) {
         Optional<BrokerFencing> state =
                 fencing.stream().filter(broker -> broker.brokerId() == id).findFirst();
@@ -108,7 +116,9 @@ final class PartitionFindings {
         } else if (state.get().isDraining()) {
             findings.add(Finding.passing(replica + ", which is being stopped"));
         } else {
-            findings.add(behind(id, replica));
+            findings.add(broker(id)
+                    .flatMap(broker -> SicknessFindings.explain(replica, broker))
+                    .orElseGet(() -> behind(id, replica)));
         }
     }
 

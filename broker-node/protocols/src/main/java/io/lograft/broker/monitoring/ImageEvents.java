@@ -4,6 +4,7 @@ import io.lograft.access.AccessEntry;
 import io.lograft.access.Quota;
 import io.lograft.access.Resource;
 import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.SettingsOwner;
@@ -98,12 +99,24 @@ final class ImageEvents {
         if (!state.equals(before.broker(id).map(ImageEvents::state).orElse(""))) {
             add("broker", "broker " + id + " " + state);
         }
+        now.broker(id).filter(BrokerImage::isLive).ifPresent(this::compareHealth);
         now.broker(id)
                 .ifPresent(broker -> HealingEvents.between(
                                 id,
                                 before.broker(id).map(BrokerImage::healing).orElse(HealingState.NONE),
                                 broker.healing())
                         .forEach(text -> add("healing", text)));
+    }
+
+    private void compareHealth(BrokerImage broker) {
+        List<HealthVerdict> former =
+                before.broker(broker.id()).map(BrokerImage::verdicts).orElse(List.of());
+        broker.verdicts().stream()
+                .filter(verdict -> !former.contains(verdict))
+                .forEach(verdict -> add("broker", verdict.describe(broker.id())));
+        if (!former.isEmpty() && broker.verdicts().isEmpty()) {
+            add("broker", "broker " + broker.id() + " is healthy again");
+        }
     }
 
     private static String state(BrokerImage broker) {

@@ -64,6 +64,10 @@ public final class Journal {
                 Problem.DIRECTORY_FULL,
                 brokers.stream().anyMatch(broker -> !broker.directories().full().isEmpty()),
                 wallMs);
+        note(
+                Problem.BROKER_SICK,
+                brokers.stream().anyMatch(broker -> !broker.verdicts().isEmpty()),
+                wallMs);
         note(Problem.OFFLINE, image.offlineCount() > 0, wallMs);
         note(Problem.BELOW_MINIMUM, image.belowMinimumCount() > 0, wallMs);
         note(Problem.UNDER_REPLICATED, image.underReplicatedCount() > 0, wallMs);

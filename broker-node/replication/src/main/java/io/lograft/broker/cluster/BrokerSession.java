@@ -23,6 +23,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import io.lograft.proto.v1.BrokerVitals;
 import io.lograft.proto.v1.ChangeVotersRequest;
 import io.lograft.proto.v1.ChangeVotersResponse;
 import io.lograft.proto.v1.ProbeResponse;
@@ -62,6 +63,7 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
     private final Driver<SessionEvent, SessionEffect> driver;
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
+    private Supplier<BrokerVitals> vitals = BrokerVitals::getDefaultInstance;
     private SessionStream stream;
     private volatile ByteString incarnation;
     private volatile String clusterId;
@@ -94,6 +96,11 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 config.limits().sessionTimeoutMs(),
                 config.limits().lostMax());
         driver = new Driver<>(core::on, Driver.Shell.of(this::execute), loop.clock()::nowMs, interceptor);
+    }
+
+    /** Sets the source of the vitals that each heartbeat carries. To be called before {@link #start}. */
+    public void reportVitalsFrom(Supplier<BrokerVitals> source) {
+        vitals = source;
     }
 
     /** Begins to look for the controller, and never stops until closed or refused. */
@@ -328,7 +335,8 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
             case SessionEffect.SendHeartbeat heartbeat -> {
                 request.getHeartbeatBuilder()
                         .setAppliedIndex(keeper.image().index())
-                        .setWallMs(loop.clock().wallMs());
+                        .setWallMs(loop.clock().wallMs())
+                        .setVitals(vitals.get());
                 sendUnlessFull(request.build());
             }
             case SessionEffect.Cancel cancel -> {

@@ -13,6 +13,7 @@ import io.lograft.broker.validation.WriteBan;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicLink;
 import io.lograft.metadata.control.RuntimeSettings;
+import io.lograft.metadata.control.SickReplicas;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
@@ -40,7 +41,7 @@ final class Configurations {
     static ReplicaSpec spec(
             ClusterImage image, TopicImage topic, PartitionImage partition, BrokerId self, ReplicaDefaults defaults) {
         List<Member> members = partition.replicas().stream()
-                .map(replica -> member(image, partition, replica))
+                .map(replica -> member(image, partition, replica, topic.minimum(partition)))
                 .toList();
         PartitionConfiguration configuration = new PartitionConfiguration(
                 self,
@@ -100,7 +101,7 @@ final class Configurations {
                 .orElse(ReplicaSpec.Joining.NONE);
     }
 
-    private static Member member(ClusterImage image, PartitionImage partition, ReplicaAssignment replica) {
+    private static Member member(ClusterImage image, PartitionImage partition, ReplicaAssignment replica, int minimum) {
         BrokerId id = replica.broker();
         Optional<BrokerImage> broker = image.broker(id);
         return new Member(
@@ -108,7 +109,8 @@ final class Configurations {
                 broker.map(BrokerImage::epoch).orElse(-1L),
                 partition.isr().contains(id),
                 partition.eligible().contains(id),
-                broker.map(own -> own.isAvailable(replica.directory())).orElse(false));
+                broker.map(own -> own.isAvailable(replica.directory())).orElse(false)
+                        && new SickReplicas(image, partition).mayBeInSync(id, minimum));
     }
 
     /** A topic's own settings over the broker's; the quorum has checked their values. */

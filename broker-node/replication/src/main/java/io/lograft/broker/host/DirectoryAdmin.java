@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 /** The administrators' operations on the log directories. Safe for use by several threads. */
 public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, DirectoryMoves replicaMoves)
         implements DirectoryOperations {
+    /** A disk with an older operation is not asked for its free space, as the answer might never come. */
+    private static final long OPERATION_MS_MAX = 1_000;
 
     @Override
     public CompletableFuture<List<Directory>> directories() {
@@ -36,6 +38,9 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
 
     /** On the directory's own thread, so that a hanging disk delays no other answer. */
     private static CompletableFuture<Directory> asked(DirectoryHosts.Host host) {
+        if (host.storage().timing().oldestMs() >= OPERATION_MS_MAX) {
+            return CompletableFuture.completedFuture(online(host, -1, -1, 0));
+        }
         CompletableFuture<Directory> one = new CompletableFuture<>();
         try {
             host.replicas().onDirectory(() -> one.complete(online(host))).whenComplete((done, failure) -> {
@@ -65,6 +70,10 @@ public record DirectoryAdmin(LogStorages storages, DirectoryHosts hosts, Directo
             // Said by -1; whether the directory can be used is not decided by this.
             usableBytes = -1;
         }
+        return online(host, usableBytes, totalBytes, reservedBytes);
+    }
+
+    private static Directory online(DirectoryHosts.Host host, long usableBytes, long totalBytes, long reservedBytes) {
         return new Directory(
                 host.storage().toString(),
                 host.id().toString(),

@@ -20,11 +20,16 @@ final class DirectoryChoice {
      * @param plannedCount of those that are about to be made in it
      */
     record Candidate(
-            DirectoryId id, long fullBytes, int fullCount, List<Long> fillingBytes, int plannedCount, boolean hasRoom) {
+            DirectoryId id,
+            long fullBytes,
+            int fullCount,
+            List<Long> fillingBytes,
+            int plannedCount,
+            boolean takesMore) {
 
         /** With so many more. */
         Candidate withPlanned(int count) {
-            return new Candidate(id, fullBytes, fullCount, fillingBytes, plannedCount + count, hasRoom);
+            return new Candidate(id, fullBytes, fullCount, fillingBytes, plannedCount + count, takesMore);
         }
 
         private long expectedBytes(long averageBytes) {
@@ -41,13 +46,13 @@ final class DirectoryChoice {
 
     private DirectoryChoice() {}
 
-    /** The emptiest that has room; where none has, the emptiest. Empty where there is none. */
+    /** The emptiest that is healthy and has room; where none is, the emptiest. Empty where there is none. */
     static Optional<DirectoryId> of(List<Candidate> candidates) {
         long average = averageBytes(candidates);
         Comparator<Candidate> emptiest = Comparator.<Candidate>comparingLong(one -> one.expectedBytes(average))
                 .thenComparingInt(Candidate::replicaCount);
         return candidates.stream()
-                .filter(Candidate::hasRoom)
+                .filter(Candidate::takesMore)
                 .min(emptiest)
                 .or(() -> candidates.stream().min(emptiest))
                 .map(Candidate::id);

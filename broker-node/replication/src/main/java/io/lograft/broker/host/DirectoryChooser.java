@@ -106,12 +106,13 @@ final class DirectoryChooser {
                                 .isPresent(),
                         Collectors.mapping(runtime -> runtime.log().sizeBytes(), Collectors.toList())));
         List<Long> inSync = sizes.get(true);
+        boolean isHealthy = controller.image().broker(self).stream().allMatch(own -> own.isHealthy(host.id()));
         return new DirectoryChoice.Candidate(
                 host.id(),
                 inSync.stream().mapToLong(Long::longValue).sum(),
                 inSync.size(),
                 sizes.get(false),
                 0,
-                !host.diskBudget().isShort());
+                !host.diskBudget().isShort() && isHealthy);
     }
 }

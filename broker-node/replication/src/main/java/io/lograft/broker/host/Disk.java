@@ -1,5 +1,6 @@
 package io.lograft.broker.host;
 
+import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.metadata.command.DirectoryId;
 import java.io.IOException;
@@ -7,6 +8,9 @@ import java.io.IOException;
 /** A configured log directory before it is opened: a path of the machine, or a simulated disk. Prints as its path. */
 public interface Disk {
     FileStore open() throws IOException;
+
+    /** Times the operations of the store that {@link #open} has returned. */
+    DiskTimer timer();
 
     /** Changes with each start of the machine; empty where the platform does not tell. */
     String bootId() throws IOException;

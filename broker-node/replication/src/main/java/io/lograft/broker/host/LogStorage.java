@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.LostReplicas;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.BrokerId;
 import java.io.IOException;
@@ -86,6 +87,11 @@ public final class LogStorage implements AutoCloseable {
     public void record(String cluster, long brokerEpoch) throws IOException {
         directory.recordIdentity(
                 new LogDirectory.Identity(cluster, directoryId.toString(), broker.value(), brokerEpoch));
+    }
+
+    /** How the disk is doing now. Any thread; the disk cannot block it. */
+    public DiskTimer.Reading timing() {
+        return disk.timer().read();
     }
 
     Disk disk() {

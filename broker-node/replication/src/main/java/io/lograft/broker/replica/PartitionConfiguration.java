@@ -44,7 +44,8 @@ public record PartitionConfiguration(
      * @param brokerEpoch the broker's present registration
      * @param inSync member of the confirmed in-sync set
      * @param eligible outside the in-sync set but known to hold every committed record
-     * @param admissible may be let into the in-sync set: its broker is unfenced and not draining, its directory online
+     * @param admissible may be let into the in-sync set: its broker is unfenced and not draining, its directory online,
+     *     and it is healthy or needed
      */
     public record Member(BrokerId id, long brokerEpoch, boolean inSync, boolean eligible, boolean admissible) {}
 

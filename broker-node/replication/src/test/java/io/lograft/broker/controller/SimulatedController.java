@@ -3,17 +3,22 @@ package io.lograft.broker.controller;
 import io.grpc.BindableService;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.metadata.command.CommandReply;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.CommittedListener;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.BrokerVitals;
 import io.lograft.proto.v1.DescribeVoterResponse;
 import io.lograft.proto.v1.ProbeResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Opens this package to the simulator: a broker's controller and its service, over another quorum than Raft's. */
 public final class SimulatedController implements ControllerServiceApi.NodeFacts, BrokerFacts {
@@ -25,18 +30,23 @@ public final class SimulatedController implements ControllerServiceApi.NodeFacts
     private final ControllerRuntime runtime;
     private final ControllerServiceApi service;
 
-    /** The quorum is empty for a broker that does not vote. */
-    public SimulatedController(BrokerSession session, EventLoop loop, PeerChannels peers, Optional<Quorum> quorum) {
+    /** The quorum is empty for a broker that does not vote. {@code afterArrived} is as for {@link Hearing}. */
+    public SimulatedController(
+            BrokerSession session, EventLoop loop, Executor afterArrived, PeerChannels peers, Optional<Quorum> quorum) {
         this.quorum = quorum;
         this.session = session;
         BrokerId self = session.registration().id();
         BrokerProbe probe = new BrokerProbe(loop, peers, SETTINGS.probeTimeoutMs());
         Function<MetadataCommand, CompletableFuture<CommandReply>> commands =
                 command -> quorum.orElseThrow().submit(command);
-        runtime = new ControllerRuntime(self, loop, SETTINGS, probe, Hearing.perfect(loop), commands);
+        runtime = new ControllerRuntime(self, loop, SETTINGS, probe, new Hearing(loop, afterArrived), commands);
         quorum.ifPresent(runtime::quorumStarted);
         service =
                 new ControllerServiceApi(self, loop, runtime, new Registrations(runtime, loop, probe, commands), this);
+    }
+
+    public void judgeHealth(Supplier<BrokerVitals> ownVitals, Function<ClusterImage, HealthSettings> settings) {
+        runtime.health().start(ownVitals, settings);
     }
 
     public BindableService service() {

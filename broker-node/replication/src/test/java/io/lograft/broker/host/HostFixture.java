@@ -4,6 +4,7 @@ import io.lograft.broker.cluster.ControllerLink;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.ForwardingStore;
@@ -80,11 +81,17 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     /** A disk in memory that denies access to some paths. */
     static final class TestDisk implements Disk {
         final FaultyFileStore files = new FaultyFileStore();
+        final DiskTimer timer = new DiskTimer(() -> 0);
         final DirectoryId id;
         Predicate<String> isDenied = path -> false;
 
         TestDisk(int number) {
             id = new DirectoryId(new UUID(1, number));
+        }
+
+        @Override
+        public DiskTimer timer() {
+            return timer;
         }
 
         @Override

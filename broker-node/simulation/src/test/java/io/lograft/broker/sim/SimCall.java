@@ -8,6 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.proto.v1.ConsultRequest;
+import io.lograft.proto.v1.ControllerServiceGrpc;
 import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -54,6 +55,14 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
         this.server = server;
         this.up = new Direction(client, server);
         this.down = new Direction(server, client);
+    }
+
+    /** A stuck write blocks a broker's sockets, but for its own calls to controllers, which have their own thread. */
+    private boolean isBlocked() {
+        return (server != null && server.isAlive() && server.machine().areWritesStuck())
+                || (client.isAlive()
+                        && client.machine().areWritesStuck()
+                        && !ControllerServiceGrpc.SERVICE_NAME.equals(method.getServiceName()));
     }
 
     boolean isSessionOf(SimProcess broker) {
@@ -223,7 +232,7 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
             if (isClosed || !to.isAlive()) {
                 return;
             }
-            if (to.isPaused()) {
+            if (to.isPaused() || isBlocked()) {
                 world.after(STALL_CHECK_MS, this::pump);
             } else if (!isBroken && !network.isUp(from.id(), to.id())) {
                 stall();

@@ -51,6 +51,9 @@ public final class SimCluster {
     /** Of so many runs without a mistake one has no journal. */
     private static final int RUNS_PER_NO_JOURNAL = 7;
 
+    /** The number of a run that has none of the specialities above. */
+    private static final int ORDINARY_RUN = 6;
+
     private static final int REPLICAS = 3;
 
     private final SimWorld world;
@@ -100,6 +103,14 @@ public final class SimCluster {
     SimCluster(long seed, SimWorkload workload, Mutation mutation, boolean traced) {
         // Scrambled, as the first draws of neighbouring seeds are nearly the same.
         this(seed, new SimWorld(new SplittableRandom(seed).nextLong(), traced), workload, mutation, Optional.empty());
+    }
+
+    /** A cluster with three replicas and journals, which changes no setting and no assignment. */
+    static SimCluster withSafeDefaults(long seed, SimWorkload workload) {
+        SimWorld world = new SimWorld(new SplittableRandom(seed).nextLong(), Long.getLong("sim.seed") != null);
+        SimCluster cluster = new SimCluster(ORDINARY_RUN, world, workload, Mutation.NONE, Optional.empty());
+        cluster.wantedMode = FlushMode.COMMIT;
+        return cluster;
     }
 
     /** A cluster with the safe defaults and one disk for each broker. It may share its world with other clusters. */
@@ -453,6 +464,16 @@ public final class SimCluster {
 
     public void restartLater(SimMachine machine) {
         world.after(world.between(50, 6_000), machine::start);
+    }
+
+    /** The clients go on, but lose and delay no more requests, so that their progress depends on the brokers alone. */
+    void steadyClients() {
+        isHealed = true;
+    }
+
+    /** The longest time for which a plain producer has been waiting for an acknowledgement. */
+    long longestWaitMs() {
+        return producers.stream().mapToLong(SimProducer::waitMs).max().orElse(0);
     }
 
     public void heal() {

@@ -2,6 +2,7 @@ package io.lograft.broker.sim;
 
 import io.lograft.broker.host.Disk;
 import io.lograft.broker.log.io.CheckpointFile;
+import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.WholeFile;
@@ -36,6 +37,7 @@ final class SimDisk implements Disk {
     private FaultyFileStore files;
     private FaultyFileStore oldCopy;
     private int boots = 1;
+    private DiskTimer timer;
 
     SimDisk(SimWorld world, Mutation mutation, String name, LongSupplier wallMs) {
         this.world = world;
@@ -47,6 +49,7 @@ final class SimDisk implements Disk {
 
     @Override
     public FileStore open() throws IOException {
+        timer = new DiskTimer(world::nowMs);
         if (mutation == Mutation.RECOVERY_SKIPPED && files.exists(IDENTITY)) {
             files.open(CLEAN, FileStore.OpenMode.REPLACE).close();
         }
@@ -58,6 +61,12 @@ final class SimDisk implements Disk {
     @Override
     public String bootId() {
         return "boot-" + boots;
+    }
+
+    /** An operation on the files takes no virtual time, so {@link SimProcess} times the tasks that flush them. */
+    @Override
+    public DiskTimer timer() {
+        return timer;
     }
 
     @Override

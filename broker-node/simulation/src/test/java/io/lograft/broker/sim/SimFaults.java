@@ -313,7 +313,11 @@ final class SimFaults {
                 world.after(world.between(500, 10_000), machine::healDisk);
             }
             case STUCK_FSYNC -> {
-                machine.stickDisk();
+                if (world.chance(0.3)) {
+                    machine.stickWrites();
+                } else {
+                    machine.stickDisk();
+                }
                 world.after(world.between(500, 15_000), machine::healDisk);
             }
             case CLOCK_JUMP -> machine.jumpClock(world.between(-600_000, 600_000));

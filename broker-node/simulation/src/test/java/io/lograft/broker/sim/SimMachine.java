@@ -23,7 +23,9 @@ public final class SimMachine {
 
     private SimProcess process;
     private int fsyncMaxMs = FSYNC_MS_MAX;
+    private int fsyncMinMs = 1;
     private boolean isDiskStuck;
+    private boolean areWritesStuck;
     private long clockAheadMs;
 
     SimMachine(SimCluster cluster, int id, int disks) {
@@ -169,6 +171,22 @@ public final class SimMachine {
         fsyncMaxMs = newFsyncMaxMs;
     }
 
+    /** Every fsync takes this long. */
+    void slowDiskEvenly(int fsyncMs) {
+        fsyncMinMs = fsyncMs;
+        fsyncMaxMs = fsyncMs;
+    }
+
+    /** Writes hang as well as fsyncs, which blocks the partitions' loops and the sockets of their threads. */
+    void stickWrites() {
+        isDiskStuck = true;
+        areWritesStuck = true;
+    }
+
+    boolean areWritesStuck() {
+        return areWritesStuck;
+    }
+
     void stickDisk() {
         isDiskStuck = true;
     }
@@ -179,13 +197,15 @@ public final class SimMachine {
 
     void healDisk() {
         fsyncMaxMs = FSYNC_MS_MAX;
+        fsyncMinMs = 1;
         isDiskStuck = false;
+        areWritesStuck = false;
         storage.disks().forEach(SimDisk::heal);
     }
 
     long fsyncMs() {
         // Slow enough for a power cut to find acknowledged records in page caches.
-        return world.between(1, Math.max(fsyncMaxMs, cluster.wantedMode() == FlushMode.OS ? 1_000 : 0));
+        return world.between(fsyncMinMs, Math.max(fsyncMaxMs, cluster.wantedMode() == FlushMode.OS ? 1_000 : 0));
     }
 
     void jumpClock(long byMs) {

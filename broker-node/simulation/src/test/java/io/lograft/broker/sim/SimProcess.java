@@ -7,13 +7,16 @@ import io.grpc.ServerServiceDefinition;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.cluster.ReplicaDefaults;
 import io.lograft.broker.cluster.SessionConfig;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.controller.SimulatedController;
+import io.lograft.broker.health.HealthSettings;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.config.TailBudget;
 import io.lograft.broker.log.config.TailConfig;
 import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
@@ -49,6 +52,9 @@ public final class SimProcess implements SimThreads.Processor {
     private static final int TAIL_BYTES_MAX = 4_096;
 
     private static final long JOURNAL_AGE_MS = 2_000;
+
+    /** The defaults, but for a probation that fits into a run. */
+    private static final HealthSettings HEALTH = new HealthSettings(true, 3_000, 100, 4_000);
 
     private final SimCluster cluster;
     private final SimWorld world;
@@ -97,11 +103,14 @@ public final class SimProcess implements SimThreads.Processor {
         queues = cluster.queues().map(run -> new SimQueueHost(cluster, this));
         requests = threads.workers("requests", 2);
         voter = new SimVoter(cluster.quorum(), this);
+        EventLoop controllerLoop = threads.loop("controller", machine.clock());
         controller = new SimulatedController(
                 member.session(),
-                threads.loop("controller", machine.clock()),
+                controllerLoop,
+                task -> whenSocketsAreRead(controllerLoop, task),
                 member.peers(),
                 id() <= SimQuorum.VOTERS ? Optional.of(voter) : Optional.empty());
+        controller.judgeHealth(member.vitals()::latest, image -> HEALTH);
         services = Stream.of(
                         Stream.of(controller.service(), member.followers()),
                         transactions.stream().map(SimTransactionHost::peerService),
@@ -158,7 +167,9 @@ public final class SimProcess implements SimThreads.Processor {
 
     @Override
     public boolean isHeld(String thread) {
-        return isPaused() || (machine.isDiskStuck() && (thread.equals("flush") || thread.equals("storage")));
+        return isPaused()
+                || (machine.areWritesStuck() && thread.startsWith("partition"))
+                || (machine.isDiskStuck() && (thread.equals("flush") || thread.equals("storage")));
     }
 
     @Override
@@ -168,6 +179,21 @@ public final class SimProcess implements SimThreads.Processor {
             case "storage" -> world.between(0, 8);
             case "recovery", "purge", "move" -> world.between(0, 100);
             default -> world.chance(0.2) ? world.between(0, 3) : 0;
+        };
+    }
+
+    /** All disks of a machine are slow or stuck together. */
+    @Override
+    public Runnable timed(String thread, Runnable task) {
+        if (!thread.equals("flush")) {
+            return task;
+        }
+        List<DiskTimer.Running> fsyncs = machine.storage().disks().stream()
+                .map(disk -> disk.timer().begin(DiskTimer.Kind.FSYNC, 0))
+                .toList();
+        return () -> {
+            fsyncs.forEach(DiskTimer.Running::end);
+            task.run();
         };
     }
 
@@ -181,6 +207,14 @@ public final class SimProcess implements SimThreads.Processor {
             cluster.restartLater(machine);
         } else if (fatal != null) {
             machine.processFailed(fatal);
+        }
+    }
+
+    private void whenSocketsAreRead(EventLoop loop, Runnable task) {
+        if (machine.areWritesStuck()) {
+            loop.schedule(50, () -> whenSocketsAreRead(loop, task));
+        } else {
+            task.run();
         }
     }
 

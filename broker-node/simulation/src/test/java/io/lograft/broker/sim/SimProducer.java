@@ -43,7 +43,7 @@ final class SimProducer {
     private PartitionImage known;
 
     /** A batch that is not acknowledged yet. */
-    private record Batch(long producerId, int baseSequence, int count, String payload) {}
+    private record Batch(long producerId, int baseSequence, int count, String payload, long madeMs) {}
 
     SimProducer(SimCluster cluster, int id, PartitionId partition) {
         this.cluster = cluster;
@@ -70,6 +70,11 @@ final class SimProducer {
         inFlight.clear();
     }
 
+    /** The age of the oldest batch that is not acknowledged. */
+    long waitMs() {
+        return inFlight.isEmpty() ? 0 : world.nowMs() - inFlight.peek().madeMs();
+    }
+
     boolean isDone() {
         return isGone || (stopped && inFlight.isEmpty());
     }
@@ -81,7 +86,7 @@ final class SimProducer {
         if (!stopped && !resending && inFlight.size() < inFlightMax) {
             int count = world.between(1, 3);
             String payload = cluster.nameOf(partition) + ":c" + producerId + "-" + nextSequence;
-            Batch batch = new Batch(producerId, nextSequence, count, payload);
+            Batch batch = new Batch(producerId, nextSequence, count, payload, world.nowMs());
             nextSequence += count;
             inFlight.add(batch);
             send(batch);

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * The metadata quorum as its users see it: the first three brokers vote; one of those that reach a majority is the
@@ -36,6 +37,11 @@ public final class SimQuorum {
     private ClusterImage image = ClusterImage.empty();
     private final Deque<Submitted> uncommitted = new ArrayDeque<>();
     private SimProcess current;
+
+    /** It does not stand in the next election; null for none. */
+    private SimProcess resigned;
+
+    private UnaryOperator<MetadataCommand> distortion = UnaryOperator.identity();
     private long lastIndex;
     private int term;
     private long unhealthySinceMs = Long.MAX_VALUE;
@@ -110,6 +116,16 @@ public final class SimQuorum {
         });
     }
 
+    /** The controller of that term gives way to another voter. Returns false if its term is over. */
+    boolean handOver(int inTerm) {
+        if (!isCurrent(inTerm)) {
+            return false;
+        }
+        resigned = current;
+        depose();
+        return true;
+    }
+
     Optional<SimProcess> controller() {
         return Optional.ofNullable(current);
     }
@@ -122,6 +138,8 @@ public final class SimQuorum {
                 candidates.add(process);
             }
         }
+        candidates.remove(resigned);
+        resigned = null;
         if (!candidates.isEmpty()) {
             term++;
             // The new leader's log has a prefix of the commands that were under way.
@@ -185,6 +203,11 @@ public final class SimQuorum {
         }
     }
 
+    /** Plants a mistake: each command is changed before it is carried out. */
+    void distort(UnaryOperator<MetadataCommand> mistake) {
+        distortion = mistake;
+    }
+
     /** An administrator's command; empty where there is no controller. */
     public Optional<CommandReply> administer(MetadataCommand command) {
         return current == null || cluster.isLost() ? Optional.empty() : Optional.of(carryOut(command));
@@ -192,7 +215,7 @@ public final class SimQuorum {
 
     private CommandReply carryOut(MetadataCommand command) {
         long index = ++lastIndex;
-        Decision decision = mistakes.decide(image, index, command);
+        Decision decision = mistakes.decide(image, index, distortion.apply(command));
         List<MetadataRecord> records = decision.records();
         ClusterImage before = image;
         image = records.isEmpty() ? image : image.apply(index, records);

@@ -20,6 +20,7 @@ import io.lograft.proto.v1.ConsultResponse;
 import io.lograft.proto.v1.TransactionPeerServiceGrpc;
 import io.lograft.record.SentSequences;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,6 +66,7 @@ final class SimTransactions {
     private final Map<Id, List<SimTransactionalProducer>> producers = new LinkedHashMap<>();
     private final Map<PartitionId, SimCommittedReader> readers = new TreeMap<>();
     private final Set<Id> unproven = new LinkedHashSet<>();
+    private final Map<Id, Long> committedMs = new HashMap<>();
     private Phase phase = Phase.RUNNING;
     /** The last question about offsets was asked when all producers were gone, and none was pending. */
     private boolean areOffsetsSettled;
@@ -166,6 +168,15 @@ final class SimTransactions {
 
     void committed(Id id) {
         unproven.remove(id);
+        committedMs.put(id, world.nowMs());
+    }
+
+    /** The longest time since one of the ids has last committed. */
+    long longestPauseMs() {
+        return producers.keySet().stream()
+                .mapToLong(id -> world.nowMs() - committedMs.getOrDefault(id, 0L))
+                .max()
+                .orElseThrow();
     }
 
     private boolean areProducersGone() {

@@ -103,6 +103,6 @@ final class SimVoter implements Quorum {
 
     @Override
     public CompletableFuture<Boolean> handOver(long timeoutMs) {
-        return CompletableFuture.completedFuture(false);
+        return CompletableFuture.completedFuture(quorum.handOver(term));
     }
 }

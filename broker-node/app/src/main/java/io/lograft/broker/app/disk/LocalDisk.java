@@ -1,9 +1,12 @@
 package io.lograft.broker.app.disk;
 
+import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.host.Disk;
+import io.lograft.broker.log.io.DiskTimer;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.NioFileStore;
 import io.lograft.broker.log.io.OpenFiles;
+import io.lograft.broker.log.io.TimedFileStore;
 import io.lograft.metadata.command.DirectoryId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +17,12 @@ import java.util.List;
 import java.util.UUID;
 
 /** A log directory of this machine. */
-public record LocalDisk(Path path, OpenFiles openFiles) implements Disk {
+public record LocalDisk(Path path, OpenFiles openFiles, DiskTimer timer) implements Disk {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
+    public LocalDisk(Path path, OpenFiles openFiles) {
+        this(path, openFiles, new DiskTimer(Clock.SYSTEM::nowMs));
+    }
 
     /** The directories share one limit of open files. */
     public static List<Disk> of(List<Path> paths, OpenFiles openFiles) {
@@ -24,7 +31,7 @@ public record LocalDisk(Path path, OpenFiles openFiles) implements Disk {
 
     @Override
     public FileStore open() throws IOException {
-        return new NioFileStore(path, openFiles);
+        return new TimedFileStore(new NioFileStore(path, openFiles), timer);
     }
 
     @Override

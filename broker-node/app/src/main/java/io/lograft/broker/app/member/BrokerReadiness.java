@@ -1,9 +1,15 @@
 package io.lograft.broker.app.member;
 
 import io.lograft.broker.http.HttpEndpoints;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.Fitness;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Whether the broker works, and whether it serves. Safe for use by several threads. */
 public final class BrokerReadiness {
@@ -18,6 +24,7 @@ public final class BrokerReadiness {
     private volatile Supplier<String> voterObstacle = () -> "";
     private volatile Supplier<String> lagging = () -> "";
     private volatile boolean hasBeenInSync;
+    private volatile Supplier<Optional<BrokerImage>> registration = Optional::empty;
     private volatile boolean isRecovering;
     private volatile boolean isFinal;
 
@@ -45,6 +52,11 @@ public final class BrokerReadiness {
     /** Sets the source of the replicas that {@link #inSyncReadiness} waits for; it gives an empty text for none. */
     void laggingFrom(Supplier<String> source) {
         lagging = source;
+    }
+
+    /** Sets the source of this broker's metadata, which have the controller's verdicts on its health. */
+    void verdictsFrom(Supplier<Optional<BrokerImage>> source) {
+        registration = source;
     }
 
     /** The broker reads its logs until this is done, which explains any other obstacle. */
@@ -89,13 +101,13 @@ public final class BrokerReadiness {
 
     /** The verdict of {@link #readiness} without its words, which are costly to gather. */
     public boolean isReady() {
-        return obstacle.isEmpty() && voterObstacle.get().isEmpty();
+        return obstacle.isEmpty() && voterObstacle.get().isEmpty() && !isSick();
     }
 
     public HttpEndpoints.State readiness() {
         String now = obstacle;
         if (now.isEmpty()) {
-            now = voterObstacle.get();
+            now = isSick() ? verdicts().collect(Collectors.joining("; ")) : voterObstacle.get();
         } else if (!isFinal) {
             String missing = quorumMissing.get();
             now = (isRecovering ? RECOVERING : now) + (missing.isEmpty() ? "" : ": " + missing);
@@ -123,8 +135,24 @@ public final class BrokerReadiness {
         return new HttpEndpoints.State(true, "broker " + broker + " has caught up since its start" + noted());
     }
 
+    /** A broker that has a healthy log directory left, or is on probation, still serves. */
+    private boolean isSick() {
+        return registration
+                .get()
+                .filter(own -> own.fitness(DirectoryId.UNASSIGNED).isWorseThan(Fitness.ON_PROBATION))
+                .isPresent();
+    }
+
+    private Stream<String> verdicts() {
+        return registration.get().stream()
+                .flatMap(own -> own.verdicts().stream())
+                .map(verdict -> verdict.describe(broker));
+    }
+
     private String noted() {
-        String now = note.get();
+        String now = Stream.concat(verdicts(), Stream.of(note.get()))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
         return now.isEmpty() ? "" : "; " + now;
     }
 }

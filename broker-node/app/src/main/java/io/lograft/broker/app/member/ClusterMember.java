@@ -36,6 +36,8 @@ import io.lograft.broker.replica.transport.ReplicationServer;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.transport.Dialer;
 import io.lograft.broker.transport.PeerChannels;
+import io.lograft.broker.vitals.LinkWatch;
+import io.lograft.broker.vitals.VitalsSampler;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.ratis.VoterSet;
@@ -110,6 +112,8 @@ public final class ClusterMember {
     private final HostedReplicas replicas;
     private final DirectoryMoves moves;
     private final BrokerStartup startup;
+    private final LinkWatch links;
+    private final VitalsSampler vitals;
 
     /** Joins the parts; nothing is recovered or sent before {@link #start}. */
     public ClusterMember(Settings settings, Environment environment, Interceptors interceptors) {
@@ -121,6 +125,7 @@ public final class ClusterMember {
         StartupRelay relay = new StartupRelay(readiness, clocks, environment.voters(), environment.fatal());
         session = new BrokerSession(
                 settings.session(), loop, environment.dialer().undisturbed(), relay, interceptors.session());
+        readiness.verdictsFrom(() -> session.image().broker(self));
         readiness.laggingFrom(() -> LaggingReplicas.describe(session.image(), self));
         peers = new PeerChannels(environment.dialer(), new ImageFacts(session::image)::address);
         leaders = new LeaderConnections(loop, peers, registry, this::hello);
@@ -135,15 +140,21 @@ public final class ClusterMember {
                 replicas,
                 environment.threads().workers("move", 1),
                 settings.upkeep().moveBytesPerSecond());
-        addDirectories(environment, interceptors);
+        EventLoopGroup loops = environment.threads().networkLoops("partition", settings.partitionLoops(), clocks);
+        addDirectories(environment, loops, interceptors);
+        links = new LinkWatch(
+                loop, new PeerChannels(environment.dialer().undisturbed(), new ImageFacts(session::image)::address));
+        session.addListener(new LivePeers(self, links::watch));
+        vitals = new VitalsSampler(loop, environment.storages(), loops.all(), links);
+        session.reportVitalsFrom(vitals::sample);
         ReplicaFeed feed = new ReplicaFeed(self, replicas, settings.defaults());
         startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
         relay.joined(startup);
     }
 
-    private void addDirectories(Environment environment, Interceptors interceptors) {
+    private void addDirectories(Environment environment, EventLoopGroup loops, Interceptors interceptors) {
         ThreadSource threads = environment.threads();
-        EventLoopGroup loops = threads.networkLoops("partition", settings.partitionLoops(), clocks);
+
         Executor flushThreads = threads.workers("flush", FLUSH_THREADS);
         ClusterProposals proposals = new MetadataProposals(settings.session().broker(), session);
         ReplicaHost.Settings ofHosts = new ReplicaHost.Settings(
@@ -186,6 +197,7 @@ public final class ClusterMember {
 
     /** The same for a broker that asks to be let in only when {@code mayJoin} is complete. */
     public void start(CompletableFuture<Void> mayJoin) {
+        vitals.start();
         startup.begin(settings.defaults().log(), mayJoin);
         loop.scheduleEvery(settings.upkeep().checkpointMs(), hosts::checkpoint);
     }
@@ -245,5 +257,13 @@ public final class ClusterMember {
 
     public DirectoryMoves moves() {
         return moves;
+    }
+
+    public LinkWatch links() {
+        return links;
+    }
+
+    public VitalsSampler vitals() {
+        return vitals;
     }
 }

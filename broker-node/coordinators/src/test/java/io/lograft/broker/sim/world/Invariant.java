@@ -106,6 +106,15 @@ public enum Invariant {
     /** After a sweep the bucket has only what the manifests name. */
     NO_LEFTOVERS,
 
+    // ---- sick brokers
+
+    /** While enough healthy replicas reach each other, writes and transactions go on within a bound. */
+    PROGRESS,
+    /** Trouble that all brokers share excludes none, and a disk that flaps is excluded few times. */
+    FEW_MOVES,
+    /** A broker that is well again loses its verdicts. */
+    VERDICTS_END,
+
     // ---- restores
     /** A restore brings back each topic of the backup, and each partition up to its last upload. */
     UPLOADS_RESTORED,

@@ -17,6 +17,7 @@ import io.lograft.proto.v1.TopicDescription;
 import io.lograft.proto.v1.TopicSummary;
 import io.lograft.wire.WireBytes;
 import java.util.List;
+import java.util.Locale;
 
 /** The parts of an image as clients see them. */
 public final class ImageMessages {
@@ -27,6 +28,17 @@ public final class ImageMessages {
         BrokerDescription.Builder description = BrokerDescription.newBuilder();
         state.externalAddress(broker.id())
                 .ifPresent(address -> description.setExternalEndpoint(endpoint(broker.id(), address)));
+        broker.verdicts()
+                .forEach(verdict -> description
+                        .addSicknessesBuilder()
+                        .setKind(word(verdict.kind()))
+                        .setStage(word(verdict.stage()))
+                        .setDirectoryId(
+                                verdict.directory().isAssigned()
+                                        ? verdict.directory().toString()
+                                        : "")
+                        .setDescription(verdict.describe(broker.id()))
+                        .setSinceMs(verdict.sinceMs()));
         return description
                 .setEndpoint(endpoint(broker.id(), broker.address()))
                 .setFenced(broker.fenced())
@@ -38,6 +50,10 @@ public final class ImageMessages {
                 .setRack(state.image().rack(broker.id()))
                 .setOfflineDirectories(broker.directories().offlineIds().size())
                 .setFullDirectories(broker.directories().full().size());
+    }
+
+    private static String word(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static BrokerEndpoint.Builder endpoint(BrokerId broker, BrokerAddress address) {

@@ -25,6 +25,11 @@ public final class SimThreads implements ThreadSource {
             return 0;
         }
 
+        /** A task begins to take its time. Returns what to run when that time is over. */
+        default Runnable timed(String thread, Runnable task) {
+            return task;
+        }
+
         default void afterStep() {}
     }
 
@@ -53,7 +58,8 @@ public final class SimThreads implements ThreadSource {
     }
 
     private void soon(String thread, Runnable step) {
-        world.after(processor.delayMs(thread), () -> run(thread, step));
+        Runnable timed = processor.timed(thread, step);
+        world.after(processor.delayMs(thread), () -> run(thread, timed));
     }
 
     private void run(String thread, Runnable step) {

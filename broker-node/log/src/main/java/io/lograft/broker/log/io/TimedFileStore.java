@@ -1,0 +1,187 @@
+package io.lograft.broker.log.io;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reports the operations of another store to a {@link DiskTimer}. Deleting, truncating and closing are not timed, because
+ * a healthy disk can take seconds to free the blocks of a large file. Safe for use by several threads.
+ */
+public final class TimedFileStore implements FileStore {
+    private final FileStore store;
+    private final DiskTimer timer;
+
+    public TimedFileStore(FileStore store, DiskTimer timer) {
+        this.store = store;
+        this.timer = timer;
+    }
+
+    private interface Query<T> {
+        T call() throws IOException;
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    private <T> T call(DiskTimer.Kind kind, Query<T> query) throws IOException {
+        DiskTimer.Running running = timer.begin(kind, 0);
+        try {
+            return query.call();
+        } finally {
+            running.end();
+        }
+    }
+
+    private void run(DiskTimer.Kind kind, long flushedBytes, Action action) throws IOException {
+        DiskTimer.Running running = timer.begin(kind, flushedBytes);
+        try {
+            action.run();
+        } finally {
+            running.end();
+        }
+    }
+
+    @Override
+    public LogFile open(String path, OpenMode mode) throws IOException {
+        return new TimedFile(call(DiskTimer.Kind.OTHER, () -> store.open(path, mode)));
+    }
+
+    @Override
+    public boolean exists(String path) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.exists(path));
+    }
+
+    @Override
+    public boolean isDirectory(String path) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.isDirectory(path));
+    }
+
+    @Override
+    public long sizeBytes(String path) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.sizeBytes(path));
+    }
+
+    @Override
+    public long lastModifiedMs(String path) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.lastModifiedMs(path));
+    }
+
+    @Override
+    public Object identity(String path) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.identity(path));
+    }
+
+    @Override
+    public List<String> list(String directory) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.list(directory));
+    }
+
+    @Override
+    public void createDirectory(String path) throws IOException {
+        run(DiskTimer.Kind.OTHER, 0, () -> store.createDirectory(path));
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        run(DiskTimer.Kind.OTHER, 0, () -> store.rename(from, to));
+    }
+
+    @Override
+    public boolean delete(String path) throws IOException {
+        return store.delete(path);
+    }
+
+    @Override
+    public void syncDirectory(String directory) throws IOException {
+        run(DiskTimer.Kind.FSYNC, 0, () -> store.syncDirectory(directory));
+    }
+
+    @Override
+    public long usableBytes() throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.usableBytes());
+    }
+
+    @Override
+    public long totalBytes() throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.totalBytes());
+    }
+
+    @Override
+    public long reservedBytes() throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.reservedBytes());
+    }
+
+    @Override
+    public Optional<Closeable> lock(String path) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.lock(path));
+    }
+
+    @Override
+    public String toString() {
+        return store.toString();
+    }
+
+    private final class TimedFile implements LogFile {
+        private final LogFile file;
+        private final AtomicLong unforcedBytes = new AtomicLong();
+
+        TimedFile(LogFile file) {
+            this.file = file;
+        }
+
+        @Override
+        public void write(long position, ByteBuffer... sources) throws IOException {
+            long bytes = 0;
+            for (ByteBuffer source : sources) {
+                bytes += source.remaining();
+            }
+            unforcedBytes.addAndGet(bytes);
+            run(DiskTimer.Kind.WRITE, 0, () -> file.write(position, sources));
+        }
+
+        @Override
+        public void force() throws IOException {
+            run(DiskTimer.Kind.FSYNC, unforcedBytes.getAndSet(0), file::force);
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            return call(DiskTimer.Kind.READ, () -> file.read(target, position));
+        }
+
+        @Override
+        public String path() {
+            return file.path();
+        }
+
+        @Override
+        public void truncate(long sizeBytes) throws IOException {
+            file.truncate(sizeBytes);
+        }
+
+        @Override
+        public void evict(long bytes) {
+            file.evict(bytes);
+        }
+
+        @Override
+        public long sizeBytes() throws IOException {
+            return file.sizeBytes();
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+        }
+
+        @Override
+        public String toString() {
+            return file.toString();
+        }
+    }
+}

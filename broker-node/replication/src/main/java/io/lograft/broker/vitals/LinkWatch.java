@@ -1,0 +1,81 @@
+package io.lograft.broker.vitals;
+
+import io.grpc.ManagedChannel;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.transport.PeerChannels;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.ControllerServiceGrpc;
+import io.lograft.proto.v1.ProbeRequest;
+import io.lograft.wire.GrpcErrors;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the live brokers that this one cannot reach, by probing each of them once a second. It counts probes and not
+ * time, so a pause of this process accuses no peer. Owned by: metadata loop.
+ */
+public final class LinkWatch implements AutoCloseable {
+    static final long PROBE_MS = 1_000;
+    private static final int UNANSWERED_MAX = 5;
+
+    private final EventLoop loop;
+    private final PeerChannels channels;
+    private final Map<BrokerId, Integer> unanswered = new TreeMap<>();
+    private boolean isClosed;
+
+    /** The channels carry nothing else, so that a probe never waits behind records. They are closed with this. */
+    public LinkWatch(EventLoop loop, PeerChannels channels) {
+        this.loop = loop;
+        this.channels = channels;
+    }
+
+    /** Sets the brokers to probe. */
+    public void watch(Set<BrokerId> peers) {
+        unanswered.keySet().retainAll(peers);
+        peers.forEach(peer -> unanswered.putIfAbsent(peer, 0));
+    }
+
+    void probeAll() {
+        if (!isClosed) {
+            unanswered.replaceAll((peer, count) -> count + 1);
+            unanswered.keySet().forEach(this::probe);
+        }
+    }
+
+    private void probe(BrokerId peer) {
+        channels.channelTo(peer).ifPresent(ManagedChannel::resetConnectBackoff);
+        channels.ask(
+                        peer,
+                        ControllerServiceGrpc.getProbeMethod(),
+                        ProbeRequest.getDefaultInstance(),
+                        UNANSWERED_MAX * PROBE_MS)
+                .whenComplete((answer, failure) -> {
+                    if (failure == null || isBusy(failure)) {
+                        loop.execute(() -> unanswered.replace(peer, 0));
+                    }
+                });
+    }
+
+    /** A broker that says it is busy has been reached. */
+    private static boolean isBusy(Throwable failure) {
+        return GrpcErrors.of(failure).code() == ErrorCode.BUSY;
+    }
+
+    List<BrokerId> unreachable() {
+        return unanswered.keySet().stream()
+                .filter(peer -> unanswered.get(peer) > UNANSWERED_MAX)
+                .toList();
+    }
+
+    /** Any thread. */
+    @Override
+    public void close() {
+        loop.execute(() -> {
+            isClosed = true;
+            channels.close();
+        });
+    }
+}

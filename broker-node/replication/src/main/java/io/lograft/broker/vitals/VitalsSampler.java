@@ -1,0 +1,70 @@
+package io.lograft.broker.vitals;
+
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.host.LogStorage;
+import io.lograft.broker.host.LogStorages;
+import io.lograft.broker.log.io.DiskTimer;
+import io.lograft.proto.v1.BrokerVitals;
+import java.util.List;
+
+/** Gathers this broker's vitals. Owned by: metadata loop, but for {@link #latest}. */
+public final class VitalsSampler {
+    private static final long SAMPLE_MS = 250;
+
+    /** After a longer gap between two samples, the whole process has probably been paused. */
+    private static final long GAP_MS_MAX = 1_500;
+
+    private final EventLoop loop;
+    private final LogStorages storages;
+    private final List<LoopWatch> loops;
+    private final LinkWatch links;
+    private long sampledMs;
+    private long awakeSinceMs;
+    private volatile BrokerVitals latest = BrokerVitals.getDefaultInstance();
+
+    public VitalsSampler(EventLoop loop, LogStorages storages, List<EventLoop> watched, LinkWatch links) {
+        this.loop = loop;
+        this.storages = storages;
+        this.loops = watched.stream().map(LoopWatch::new).toList();
+        this.links = links;
+        sampledMs = loop.clock().nowMs();
+        awakeSinceMs = sampledMs;
+    }
+
+    public void start() {
+        loop.scheduleEvery(SAMPLE_MS, this::sample);
+        loop.scheduleEvery(LinkWatch.PROBE_MS, links::probeAll);
+    }
+
+    /** The last sample. Any thread. */
+    public BrokerVitals latest() {
+        return latest;
+    }
+
+    /** A pause of the process, as for a garbage collection, is not held against its disks and loops. */
+    public BrokerVitals sample() {
+        long nowMs = loop.clock().nowMs();
+        if (nowMs - sampledMs > GAP_MS_MAX) {
+            awakeSinceMs = nowMs;
+        }
+        sampledMs = nowMs;
+        long awakeMs = nowMs - awakeSinceMs;
+
+        BrokerVitals.Builder vitals = BrokerVitals.newBuilder();
+        for (LogStorage storage : storages.usable()) {
+            DiskTimer.Reading disk = storage.timing();
+            vitals.addDisksBuilder()
+                    .setDirectoryId(storage.directoryId().toString())
+                    .setPath(storage.toString())
+                    .setOldest(disk.oldest())
+                    .setOldestMs(Math.min(awakeMs, disk.oldestMs()))
+                    .setFsyncMs(disk.fsyncMs())
+                    .setFlushedBytesPerSecond(disk.flushedBytesPerSecond());
+        }
+        long stalledMs =
+                loops.stream().mapToLong(watch -> watch.stalledMs(nowMs)).max().orElse(0);
+        links.unreachable().forEach(peer -> vitals.addUnreachable(peer.value()));
+        latest = vitals.setStalledLoopMs(Math.min(awakeMs, stalledMs)).build();
+        return latest;
+    }
+}

@@ -1,0 +1,78 @@
+package io.lograft.broker.sim;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.lograft.broker.sim.GrayRun.Ailment;
+import io.lograft.broker.sim.world.Invariant;
+import io.lograft.broker.sim.world.PlantedMistakes;
+import io.lograft.metadata.command.HealthVerdict;
+import io.lograft.metadata.command.HealthVerdict.Kind;
+import io.lograft.metadata.command.HealthVerdict.Stage;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.testing.TestSize;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Slow, hung and flapping disks and one-way links. {@code -Dsim.seed=N} replays one seed with its last events. */
+@Tag("simulation")
+class GraySimulationTest {
+    /** Mistakes of the controller, planted by changing its verdicts on their way into the metadata. */
+    enum GrayMistake {
+        SLOW_DISKS_IGNORED(Ailment.SLOW_DISK, Invariant.PROGRESS),
+        STALLS_IGNORED(Ailment.HUNG_WRITES, Invariant.PROGRESS),
+        LINKS_IGNORED(Ailment.ONE_WAY_LINK, Invariant.PROGRESS),
+        NO_BRAKE(Ailment.ALL_DISKS_HUNG, Invariant.FEW_MOVES),
+        NO_PROBATION(Ailment.FLAPPING_DISK, Invariant.FEW_MOVES),
+        NO_RETURN(Ailment.HUNG_FSYNCS, Invariant.VERDICTS_END);
+
+        private final Ailment ailment;
+        private final Invariant breaks;
+
+        GrayMistake(Ailment ailment, Invariant breaks) {
+            this.ailment = ailment;
+            this.breaks = breaks;
+        }
+
+        MetadataCommand distort(MetadataCommand command) {
+            if (!(command instanceof MetadataCommand.JudgeBroker judge)) {
+                return command;
+            }
+            Stream<HealthVerdict> all = judge.verdicts().stream();
+            Function<Stream<HealthVerdict>, MetadataCommand> only =
+                    some -> new MetadataCommand.JudgeBroker(judge.broker(), some.toList());
+            return switch (this) {
+                case SLOW_DISKS_IGNORED -> only.apply(all.filter(verdict -> verdict.kind() != Kind.SLOW_DISK));
+                case STALLS_IGNORED ->
+                    only.apply(all.filter(verdict -> !verdict.kind().isStall()));
+                case LINKS_IGNORED -> only.apply(all.filter(verdict -> verdict.kind() != Kind.BROKEN_LINK));
+                case NO_BRAKE -> only.apply(all.map(verdict -> verdict.at(Stage.EXCLUDED)));
+                case NO_PROBATION -> only.apply(all.filter(verdict -> verdict.stage() != Stage.PROBATION));
+                case NO_RETURN -> judge.verdicts().isEmpty() ? new MetadataCommand.NoOp() : command;
+            };
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clientsGoOnAndLittleMoves(Ailment ailment) {
+        Long only = Long.getLong("sim.seed");
+        LongStream seeds = only == null
+                ? LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", TestSize.of(1, 8)))
+                : LongStream.of(only);
+        seeds.forEach(seed -> assertThatCode(new GrayRun(ailment, seed, UnaryOperator.identity())::run)
+                .as("seed " + seed)
+                .doesNotThrowAnyException());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDeliberateMistakeIsFound(GrayMistake mistake) {
+        PlantedMistakes.assertFound(
+                mistake, mistake.breaks, 40, seed -> new GrayRun(mistake.ailment, seed, mistake::distort).run());
+    }
+}

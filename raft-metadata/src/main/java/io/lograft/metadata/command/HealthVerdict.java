@@ -1,0 +1,73 @@
+package io.lograft.metadata.command;
+
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+
+/**
+ * The controller's finding that a broker, or one of its log directories, is sick.
+ *
+ * @param directory {@link DirectoryId#UNASSIGNED} if the whole broker is sick
+ * @param detail the symptom in words, such as "an fsync in log directory /data hangs"
+ * @param sinceMs when the verdict was made, in milliseconds since 1970
+ * @param probationMs how long the symptom must stay away before the verdict ends
+ */
+public record HealthVerdict(
+        DirectoryId directory, Kind kind, String detail, Stage stage, long sinceMs, long probationMs) {
+    /** What is wrong. */
+    public enum Kind {
+        HUNG_DISK,
+        SLOW_DISK,
+        STALLED_LOOP,
+        BROKEN_LINK;
+
+        public boolean isStall() {
+            return this == HUNG_DISK || this == STALLED_LOOP;
+        }
+    }
+
+    /** What the controller does about it. */
+    public enum Stage {
+        /** Nothing moves, because {@code health.mode} is {@code advise}. */
+        ADVISED,
+        /** Nothing moves, because most brokers are no better off. */
+        WIDESPREAD,
+        /** Its replicas lead and are in sync only where no better ones can. */
+        EXCLUDED,
+        /** The same, but the symptom has gone. */
+        PROBATION;
+
+        public boolean isEnforced() {
+            return this == EXCLUDED || this == PROBATION;
+        }
+    }
+
+    public HealthVerdict at(Stage next) {
+        return new HealthVerdict(directory, kind, detail, next, sinceMs, probationMs);
+    }
+
+    /** True if the verdict is about that directory, or about the whole broker. */
+    public boolean covers(DirectoryId other) {
+        return !directory.isAssigned() || directory.equals(other);
+    }
+
+    public Fitness fitness() {
+        return switch (stage) {
+            case ADVISED, WIDESPREAD -> Fitness.HEALTHY;
+            case PROBATION -> Fitness.ON_PROBATION;
+            case EXCLUDED -> kind.isStall() ? Fitness.STALLED : Fitness.IMPAIRED;
+        };
+    }
+
+    /** The sentence that logs, events and commands show. */
+    public String describe(BrokerId broker) {
+        String sick = "broker " + broker + " is sick: " + detail;
+        return switch (stage) {
+            case ADVISED -> sick + " (nothing moves, because health.mode is advise)";
+            case WIDESPREAD -> sick + " (nothing moves, because too few brokers are better off)";
+            case EXCLUDED -> sick;
+            case PROBATION ->
+                "broker " + broker + " has recovered, and is on a probation of " + Amount.ofSeconds(probationMs / 1_000)
+                        + " (the verdict was: " + detail + ")";
+        };
+    }
+}

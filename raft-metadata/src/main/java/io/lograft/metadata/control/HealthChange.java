@@ -1,0 +1,101 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Stores the verdicts on brokers' health, and makes the outcome of every command obey them. */
+final class HealthChange {
+    private HealthChange() {}
+
+    static Decision judge(ClusterImage image, MetadataCommand.JudgeBroker command) {
+        return BrokerChange.checkRegistration(image, command.broker()).orElseGet(() -> {
+            BrokerImage before = image.brokers().get(command.broker().id());
+            BrokerImage after = before.withHealing(before.healing().withVerdicts(command.verdicts()));
+            return new Decision(after.equals(before) ? List.of() : List.of(after.toRecord()), CommandReply.OK);
+        });
+    }
+
+    /**
+     * Applies {@link SickReplicas} to the partitions that a decision changes, or to all if it changes a broker. So no
+     * other rule has to know the verdicts, whether it creates, restores or reassigns a partition.
+     */
+    static Decision enforce(ClusterImage image, long index, Decision decision) {
+        List<HealingState> changedBrokers = decision.records().stream()
+                .flatMap(record -> record instanceof MetadataRecord.BrokerRecord broker
+                        ? Stream.of(broker.healing())
+                        : Stream.empty())
+                .toList();
+        boolean hasVerdicts =
+                changedBrokers.stream().anyMatch(state -> !state.verdicts().isEmpty())
+                        || image.brokers().values().stream()
+                                .anyMatch(broker -> !broker.verdicts().isEmpty());
+        if (!hasVerdicts || decision.records().isEmpty()) {
+            return decision;
+        }
+        ClusterImage after = image.apply(index, decision.records());
+        Map<String, MetadataRecord> corrections = new LinkedHashMap<>();
+        (changedBrokers.isEmpty() ? changedPartitions(decision) : allPartitions(after))
+                .flatMap(id -> correction(image, after, id).stream())
+                .forEach(record -> corrections.put(record.key(), record));
+        // A new partition's record keeps its place, because partitions are added in the order of their numbers.
+        List<MetadataRecord> records = new ArrayList<>(decision.records());
+        records.replaceAll(record -> corrections.getOrDefault(record.key(), record));
+        records.forEach(record -> corrections.remove(record.key()));
+        records.addAll(corrections.values());
+        return new Decision(records, decision.reply());
+    }
+
+    private static Optional<MetadataRecord> correction(ClusterImage before, ClusterImage after, PartitionId id) {
+        return after.partition(id).flatMap(decided -> {
+            PartitionImage settled = new SickReplicas(after, decided)
+                    .settle(after.topic(id.topic()).orElseThrow());
+            return settled.equals(decided)
+                    ? Optional.empty()
+                    : Optional.of(asOneChange(id, before.partition(id), decided, settled));
+        });
+    }
+
+    /** No broker sees the decided state, so an epoch that is fresh there does not rise again. */
+    private static MetadataRecord asOneChange(
+            PartitionId id, Optional<PartitionImage> before, PartitionImage decided, PartitionImage settled) {
+        boolean hasOldLeaderEpoch = before.isPresent() && before.get().leaderEpoch() == decided.leaderEpoch();
+        boolean hasOldPartitionEpoch = before.isPresent() && before.get().partitionEpoch() == decided.partitionEpoch();
+        return new MetadataRecord.PartitionRecord(
+                id,
+                settled.replicas(),
+                settled.isr(),
+                settled.eligible(),
+                settled.lostMembers(),
+                settled.leader(),
+                hasOldLeaderEpoch ? settled.leaderEpoch() : decided.leaderEpoch(),
+                hasOldPartitionEpoch ? settled.partitionEpoch() : decided.partitionEpoch(),
+                settled.lastUncleanEpoch(),
+                settled.reassignment(),
+                settled.isPinned());
+    }
+
+    private static Stream<PartitionId> changedPartitions(Decision decision) {
+        return decision.records().stream()
+                .flatMap(record -> record instanceof MetadataRecord.PartitionRecord partition
+                        ? Stream.of(partition.id())
+                        : Stream.empty());
+    }
+
+    private static Stream<PartitionId> allPartitions(ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> new PartitionId(topic.id(), partition.partition())));
+    }
+}

@@ -1,0 +1,93 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.Fitness;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What the verdicts on brokers' health mean for one partition.
+ *
+ * <ul>
+ *   <li>The ISR keeps all its healthy members, and the fittest of the others as far as its minimum needs them.
+ *   <li>A sick leader gives way to a fitter replica that is in sync or eligible.
+ * </ul>
+ *
+ * <p>So a verdict never takes the last leader or an ISR's minimum, and each leader has every committed record (P1, P6).
+ */
+public record SickReplicas(ClusterImage image, PartitionImage partition) {
+
+    /** The partition as the verdicts want it. */
+    PartitionImage settle(TopicImage topic) {
+        if (!partition.hasLeader() || partition.isr().stream().allMatch(this::isHealthy)) {
+            return partition;
+        }
+        PartitionDraft draft = new PartitionDraft(topic, partition);
+        long healthyCount = partition.isr().stream().filter(this::isHealthy).count();
+        List<BrokerId> kept = fittestFirst(partition.isr().stream())
+                .limit(Math.max(healthyCount, topic.minimum(partition)))
+                .toList();
+        draft.changeIsr(kept);
+        if (kept.contains(leader()) && !fitness(leader()).isWorseThan(Fitness.ON_PROBATION)) {
+            return draft.result();
+        }
+        List<BrokerId> eligible = new LeaderChoice(image).successors(draft, draft.eligible(), leader());
+        BrokerId fittest = fittestFirst(Stream.concat(kept.stream(), eligible.stream()))
+                .findFirst()
+                .orElseThrow();
+        if (!kept.contains(fittest)) {
+            draft.changeIsr(List.of(fittest));
+        }
+        if (!partition.isLedBy(fittest)) {
+            draft.start(fittest);
+        }
+        return draft.result();
+    }
+
+    /** True if the ISR would keep the replica: it is healthy, or fewer others than the minimum are at least as fit. */
+    public boolean mayBeInSync(BrokerId replica, int minimum) {
+        return isHealthy(replica)
+                || partition.isr().stream()
+                                .filter(other -> !other.equals(replica)
+                                        && !fitness(other).isWorseThan(fitness(replica)))
+                                .count()
+                        < minimum;
+    }
+
+    boolean isSickerThanLeader(BrokerId replica) {
+        return fitness(replica).isWorseThan(fitness(leader()));
+    }
+
+    /** The candidates that would not have to give the leadership back at once, the fittest first. */
+    List<BrokerId> fitToSucceed(List<BrokerId> candidates) {
+        return fittestFirst(candidates.stream())
+                .filter(replica -> fitness(replica) == Fitness.ON_PROBATION || !isSickerThanLeader(replica))
+                .toList();
+    }
+
+    /** Among equals the leader comes first, and the others keep their order. */
+    private Stream<BrokerId> fittestFirst(Stream<BrokerId> replicas) {
+        return replicas.sorted(
+                Comparator.comparing(this::fitness).thenComparing(replica -> !partition.isLedBy(replica)));
+    }
+
+    private BrokerId leader() {
+        return new BrokerId(partition.leader());
+    }
+
+    private boolean isHealthy(BrokerId replica) {
+        return fitness(replica) == Fitness.HEALTHY;
+    }
+
+    private Fitness fitness(BrokerId replica) {
+        return image.broker(replica)
+                .filter(broker -> !broker.verdicts().isEmpty())
+                .map(broker ->
+                        broker.fitness(partition.replica(replica).orElseThrow().directory()))
+                .orElse(Fitness.HEALTHY);
+    }
+}

@@ -1,0 +1,43 @@
+package io.lograft.metadata.setting;
+
+import static io.lograft.metadata.setting.AllowedValues.oneOf;
+import static io.lograft.metadata.setting.NumberRange.millis;
+import static io.lograft.metadata.setting.Setting.Change.AT_RUN_TIME;
+
+import java.time.Duration;
+
+/** The settings by which the controller finds sick brokers. The metadata hold them from version 7 on. */
+public final class HealthSettingTable {
+    static final SettingRows ROWS = new SettingRows(SettingSection.HEALTH);
+
+    public static final Setting<String> MODE = ROWS.broker("health.mode", oneOf("act", "advise"))
+            .byDefault("act")
+            .changes(AT_RUN_TIME)
+            .described("With act, a sick broker or log directory loses its leaderships and leaves the ISRs that can"
+                    + " do without it. With advise, it is only reported. The controller's value applies.");
+
+    public static final Setting<Duration> STALL = ROWS.broker("health.stall.ms", millis(1_000, 3_600_000))
+            .byDefault(3_000)
+            .changes(AT_RUN_TIME)
+            .described("A log directory is sick if a read, write or fsync takes this long. A broker is sick if a"
+                    + " network thread stands still for this long. The controller's value applies.");
+
+    public static final Setting<Duration> SLOW_FSYNC = ROWS.broker("health.slow.fsync.ms", millis(1, 3_600_000))
+            .byDefault(100)
+            .changes(AT_RUN_TIME)
+            .described("A log directory is sick if its fsyncs usually take this long, and also five times as long as"
+                    + " those of the other brokers. The controller's value applies.");
+
+    public static final Setting<Duration> PROBATION = ROWS.broker("health.probation.ms", millis(1_000, 3_600_000))
+            .byDefault(15_000)
+            .changes(AT_RUN_TIME)
+            .described("How long a sick broker or log directory must be well before it returns. The time doubles with"
+                    + " each relapse within an hour, up to 64 times this value. The controller's value applies.");
+
+    private HealthSettingTable() {}
+
+    /** True for the broker key of one of these settings. */
+    public static boolean has(String key) {
+        return ROWS.stream().anyMatch(setting -> setting.key().equals(key));
+    }
+}
