@@ -42,6 +42,11 @@ public record Voter(VoterAddress address, String directoryId) {
         return raftId().equals(other.raftId());
     }
 
+    /** True if the id, in its long or its short form, is that of this voter's directory. */
+    public boolean hasDirectory(String id) {
+        return directoryId.regionMatches(0, id, 0, RAFT_ID_DIGITS);
+    }
+
     static List<Voter> sorted(List<Voter> voters) {
         return voters.stream().sorted(ORDER).toList();
     }

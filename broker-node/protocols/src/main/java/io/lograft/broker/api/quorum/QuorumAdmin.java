@@ -83,8 +83,7 @@ public final class QuorumAdmin {
         return identities
                 .ask(new BrokerId(voter.getBrokerId()))
                 .thenApply(now -> voter.toBuilder()
-                        .setHasNewDirectory(
-                                now.isPresent() && !now.get().directoryId().equals(voter.getDirectoryId()))
+                        .setHasNewDirectory(now.isPresent() && !now.get().hasDirectory(voter.getDirectoryId()))
                         .build());
     }
 

@@ -69,7 +69,8 @@ final class AdminServiceApiTest {
                     new QuorumReader(
                             new Facts(), leader -> CompletableFuture.failedFuture(PeerCalls.unknown(leader.value()))),
                     broker -> CompletableFuture.completedFuture(Optional.of(new Voter(
-                            VoterAddress.parse("1@a:7401"), broker.value() == 2 ? "ba9876543210" : "0123456789ab"))),
+                            VoterAddress.parse("1@a:7401"),
+                            (broker.value() == 2 ? "ba9876543210" : "0123456789ab") + "c".repeat(20)))),
                     this::change),
             new LeadershipOperations(cluster, cluster, new PartitionChanges(cluster, cluster), new FencingHistory()),
             new AssignmentOperations(new PartitionChanges(cluster, cluster)),
