@@ -11,7 +11,7 @@ import java.util.Optional;
  * cluster that hovers at one limit does not move for ever.
  */
 final class Evening {
-    /** A broker counts as new if it lacks this part of its fair share of replicas. */
+    /** A broker counts as new if it lacks this part of its fair share of replicas or of bytes. */
     private static final double NEW_FRACTION = 0.5;
 
     private static final double BEGIN_FRACTION = 0.2;
@@ -22,7 +22,7 @@ final class Evening {
     static void plan(Layout layout) {
         Scale scale = Scale.ofReplicas(layout, MoveReason.NEW_BROKER);
         List<PlannedBroker> wanting = layout.takers().stream()
-                .filter(broker -> layout.filling().contains(broker.id()) || scale.isShortOrOver(broker, -NEW_FRACTION))
+                .filter(broker -> layout.filling().contains(broker.id()) || isNew(layout, scale, broker))
                 .toList();
         Optional<String> unrest = unrest(layout);
         if (unrest.isPresent()) {
@@ -35,6 +35,31 @@ final class Evening {
                 && layout.filling().isEmpty()) {
             evenOut(layout);
         }
+    }
+
+    /**
+     * A few large partitions cannot be shared evenly, so missing bytes count only if moves could supply them. The mode
+     * even supplies them itself, and weighs them against traffic; filling would undo that again and again.
+     */
+    private static boolean isNew(Layout layout, Scale scale, PlannedBroker broker) {
+        return scale.isShortOrOver(broker, -NEW_FRACTION)
+                || (layout.settings().mode() != BalanceSettings.Mode.EVEN
+                        && scale.isOff(broker, -NEW_FRACTION)
+                        && scale.isMuch(broker, bytesToSpare(layout, broker), END_FRACTION));
+    }
+
+    /** The size of the replicas that could come from a broker which would still have clearly more bytes than this one. */
+    private static double bytesToSpare(Layout layout, PlannedBroker to) {
+        return layout.partitions().stream()
+                .filter(partition ->
+                        !partition.image().isPinned() && !partition.target().contains(to))
+                .filter(partition -> partition.target().stream()
+                        .anyMatch(from -> Layout.RACKS.gain(partition.target(), from, to) >= 0
+                                && (from.replicas().bytes() - partition.sizeBytes()) / from.capacity()
+                                        > (to.replicas().bytes() + END_FRACTION * partition.sizeBytes())
+                                                / to.capacity()))
+                .mapToDouble(PlannedPartition::sizeBytes)
+                .sum();
     }
 
     /** Why the loads of now say little about those of later. */

@@ -88,7 +88,12 @@ final class Scale {
         return Math.signum(fraction) * (own - fair) > Math.max(deviationMin, Math.abs(fraction) * fair);
     }
 
-    /** The same by the count alone. */
+    /** True if so many bytes are more than this fraction of the broker's fair share. */
+    boolean isMuch(PlannedBroker broker, double bytes, double fraction) {
+        return bytes > fraction * whole.bytes() * capacity.applyAsDouble(broker) / brokerCount;
+    }
+
+    /** As {@link #isOff}, by the count alone. */
     boolean isShortOrOver(PlannedBroker broker, double fraction) {
         double fair = whole.count() * capacity.applyAsDouble(broker) / brokerCount;
         return isOff(burden.apply(broker).count(), fair, fraction, DEVIATION_MIN.count());

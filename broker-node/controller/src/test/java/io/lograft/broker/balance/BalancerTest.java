@@ -380,4 +380,32 @@ final class BalancerTest {
         assertThat(cluster.partition(partition).reassignment().orElseThrow().target())
                 .isEqualTo(ids(1, 2, 3));
     }
+
+    @Test
+    void aNewBrokerThatRackRepairHasGivenManySmallReplicasStillGetsItsShareOfBytes() {
+        SimulatedCluster cluster = new SimulatedCluster("aab");
+        cluster.topic(26, 3, GB / 1_000, 0);
+        cluster.topic(12, 2, 20 * GB, 0);
+        int added = cluster.add('c', 1_000 * GB);
+        cluster.run(3 * HOUR);
+
+        assertThat(cluster.disks(added).share(0))
+                .as("a quarter of the bytes is 12 percent")
+                .isBetween(0.09, 0.15);
+        assertThat(cluster.mostInOneRack()).isOne();
+        cluster.takeMoves();
+        cluster.run(3 * HOUR);
+        assertThat(cluster.takeMoves()).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatOnlyLacksTheOneLargePartitionIsLeftAlone() {
+        SimulatedCluster cluster = new SimulatedCluster("----");
+        cluster.topic(1, 3, 100 * GB, 0);
+        cluster.topic(12, 3, GB / 1_000, 0);
+        cluster.run(HOUR);
+
+        assertThat(cluster.takeMoves()).isEmpty();
+        assertThat(cluster.status().notes()).isEmpty();
+    }
 }
