@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The random faults of {@link SoakTest} under {@link EveryLoad}, in a cluster with TLS, passwords and ACLs, the journal,
  * a bucket and simulated cloud volumes. After a third of the time the last broker dies for good, and no command is
- * given. That broker has no vote, because healing moves none, and two voters would not survive the later faults. The
+ * given. That broker has no vote, as the faults go on before healing would have moved one. The
  * bucket and the mirror's source suffer no faults, and the source is an open cluster.
  *
  * <p>{@code make soak} runs it for 30 minutes. The summary and all logs are left in {@code target/everything-soak}. A

@@ -82,6 +82,10 @@ class HealingTest {
 
                 List<Integer> dead = killABrokerAndThenTheController(cluster.admin());
                 awaitWholeWithout(dead, cluster.admin());
+                Eventually.holds(
+                        WAIT,
+                        "broker 4 has the vote of the dead controller",
+                        () -> cluster.admin().describeCluster().voters().contains(4));
 
                 keyed.awaitMore(100, WAIT);
                 queue.awaitProgress(WAIT);

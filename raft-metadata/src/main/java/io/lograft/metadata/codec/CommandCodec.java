@@ -213,6 +213,7 @@ public final class CommandCodec {
             case ASSIGN_DIRECTORIES -> DirectoryCodec.fromProto(stored.getAssignDirectories());
             case MOVE_REPLICAS -> HealingCodec.fromProto(stored.getMoveReplicas());
             case OBSERVE_BROKER -> HealingCodec.fromProto(stored.getObserveBroker());
+            case SET_STAND_IN -> HealingCodec.fromProto(stored.getSetStandIn());
             case SET_MAINTENANCE -> HealingCodec.fromProto(stored.getSetMaintenance());
             case JUDGE_BROKER -> VerdictCodec.fromProto(stored.getJudgeBroker());
             case RETIRE_BROKER -> HealingCodec.fromProto(stored.getRetireBroker());

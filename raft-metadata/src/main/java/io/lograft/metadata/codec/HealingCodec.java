@@ -17,6 +17,7 @@ import io.lograft.proto.v1.StoredObserveBroker;
 import io.lograft.proto.v1.StoredRetireBroker;
 import io.lograft.proto.v1.StoredRetirement;
 import io.lograft.proto.v1.StoredSetMaintenance;
+import io.lograft.proto.v1.StoredSetStandIn;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,6 +44,11 @@ final class HealingCodec {
                 stored.getSetMaintenanceBuilder()
                         .setBrokerId(set.broker().value())
                         .setUntilMs(set.untilMs());
+            case MetadataCommand.SetStandIn set -> {
+                StoredSetStandIn.Builder builder =
+                        stored.getSetStandInBuilder().setBrokerId(set.broker().value());
+                set.standsInFor().ifPresent(owner -> builder.setStandsInFor(owner.value()));
+            }
             case MetadataCommand.RetireBroker retire -> {
                 StoredRetireBroker.Builder builder = stored.getRetireBrokerBuilder()
                         .setBrokerId(retire.broker().value());
@@ -65,6 +71,12 @@ final class HealingCodec {
         return new MetadataCommand.SetMaintenance(new BrokerId(stored.getBrokerId()), stored.getUntilMs());
     }
 
+    static MetadataCommand fromProto(StoredSetStandIn stored) {
+        return new MetadataCommand.SetStandIn(
+                new BrokerId(stored.getBrokerId()),
+                stored.hasStandsInFor() ? Optional.of(new BrokerId(stored.getStandsInFor())) : Optional.empty());
+    }
+
     static MetadataCommand fromProto(StoredRetireBroker stored) {
         return new MetadataCommand.RetireBroker(
                 new BrokerId(stored.getBrokerId()),
@@ -81,7 +93,8 @@ final class HealingCodec {
                         stored.getDownSinceMs(), offline, stored.getIsFilling(), stored.getObstacle()),
                 stored.getMaintenanceUntilMs(),
                 stored.hasRetirement() ? Optional.of(retirement(stored.getRetirement())) : Optional.empty(),
-                VerdictCodec.fromProto(stored.getVerdictsList()));
+                VerdictCodec.fromProto(stored.getVerdictsList()),
+                stored.hasStandsInFor() ? Optional.of(new BrokerId(stored.getStandsInFor())) : Optional.empty());
     }
 
     static MoveReason fromProto(StoredMoveReason stored) {
@@ -110,6 +123,7 @@ final class HealingCodec {
                 .forEach((directory, sinceMs) -> stored.addOfflineDirectoriesBuilder()
                         .setDirectory(ProtoFields.bytes(directory))
                         .setSinceMs(sinceMs));
+        state.standsInFor().ifPresent(owner -> stored.setStandsInFor(owner.value()));
         state.retirement().ifPresent(order -> stored.setRetirement(toProto(order)));
         return stored.build();
     }

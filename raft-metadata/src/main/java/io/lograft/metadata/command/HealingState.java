@@ -1,5 +1,6 @@
 package io.lograft.metadata.command;
 
+import io.lograft.model.BrokerId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +13,17 @@ import java.util.TreeMap;
  *
  * @param maintenanceUntilMs the broker does not count as dead before this time; 0 for no maintenance
  * @param verdicts at most one about the whole broker, and one about each log directory
+ * @param standsInFor the broker whose vote healing has given to this one, or is about to give
  */
 public record HealingState(
-        Observed observed, long maintenanceUntilMs, Optional<Retirement> retirement, List<HealthVerdict> verdicts) {
+        Observed observed,
+        long maintenanceUntilMs,
+        Optional<Retirement> retirement,
+        List<HealthVerdict> verdicts,
+        Optional<BrokerId> standsInFor) {
     /** The state of every broker below metadata version 6. */
-    public static final HealingState NONE = new HealingState(Observed.NOTHING, 0, Optional.empty(), List.of());
+    public static final HealingState NONE =
+            new HealingState(Observed.NOTHING, 0, Optional.empty(), List.of(), Optional.empty());
 
     public HealingState {
         verdicts = List.copyOf(verdicts);
@@ -40,19 +47,23 @@ public record HealingState(
     }
 
     public HealingState with(Observed changed) {
-        return new HealingState(changed, maintenanceUntilMs, retirement, verdicts);
+        return new HealingState(changed, maintenanceUntilMs, retirement, verdicts, standsInFor);
     }
 
     public HealingState withMaintenanceUntil(long untilMs) {
-        return new HealingState(observed, untilMs, retirement, verdicts);
+        return new HealingState(observed, untilMs, retirement, verdicts, standsInFor);
     }
 
     public HealingState withRetirement(Optional<Retirement> changed) {
-        return new HealingState(observed, maintenanceUntilMs, changed, verdicts);
+        return new HealingState(observed, maintenanceUntilMs, changed, verdicts, standsInFor);
     }
 
     public HealingState withVerdicts(List<HealthVerdict> changed) {
-        return new HealingState(observed, maintenanceUntilMs, retirement, changed);
+        return new HealingState(observed, maintenanceUntilMs, retirement, changed, standsInFor);
+    }
+
+    public HealingState standingInFor(Optional<BrokerId> owner) {
+        return new HealingState(observed, maintenanceUntilMs, retirement, verdicts, owner);
     }
 
     /** The state once the broker is live again. A later failure gets the whole waiting time. */

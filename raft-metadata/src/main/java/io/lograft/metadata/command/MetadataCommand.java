@@ -425,6 +425,14 @@ public sealed interface MetadataCommand {
     /** Announces a broker's maintenance until that time, or ends it with 0. */
     record SetMaintenance(BrokerId broker, long untilMs) implements OfHealing {}
 
+    /** Stores whose vote a broker holds, so that any controller can give it back. */
+    record SetStandIn(BrokerId broker, Optional<BrokerId> standsInFor) implements OfHealing {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.BROKER_HEALTH;
+        }
+    }
+
     /** Orders that a broker leaves the cluster. An empty order takes that back. */
     record RetireBroker(BrokerId broker, Optional<Retirement> order) implements OfHealing {}
 

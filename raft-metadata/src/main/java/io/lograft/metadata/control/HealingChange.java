@@ -30,6 +30,12 @@ final class HealingChange {
                         set.broker(),
                         broker -> change(
                                 broker, broker.withHealing(broker.healing().withMaintenanceUntil(set.untilMs()))));
+            case MetadataCommand.SetStandIn set ->
+                about(
+                        image,
+                        set.broker(),
+                        broker -> change(
+                                broker, broker.withHealing(broker.healing().standingInFor(set.standsInFor()))));
             case MetadataCommand.RetireBroker retire ->
                 about(image, retire.broker(), broker -> retire(image, broker, retire.order()));
         };

@@ -103,7 +103,7 @@ final class RaftAdmin {
                 .handle((reply, failure) -> outcome(reply, failure, failureText));
     }
 
-    /** Makes these the members, where the present ones are still those. One member may differ. */
+    /** Makes these the members, where the present ones are still those. One may join, and one may leave. */
     CompletableFuture<CommandReply> setVoters(VoterSet present, List<Voter> wanted, long timeoutMs) {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId,

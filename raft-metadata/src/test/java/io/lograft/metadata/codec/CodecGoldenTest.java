@@ -293,6 +293,7 @@ final class CodecGoldenTest {
                 new MetadataCommand.AssignDirectories(REF, List.of(new DirectoryAssignment(PARTITION, DIRECTORY))),
                 new MetadataCommand.RaiseMetadataVersion(2),
                 new MetadataCommand.AddMissingReplicas(),
+                new MetadataCommand.SetStandIn(REF.id(), Optional.of(new BrokerId(0))),
                 new MetadataCommand.MoveReplicas(List.of(new PlannedMove(
                         PARTITION, 9, List.of(new ReplicaAssignment(REF.id(), DIRECTORY)), MoveReason.RACKS, 300))),
                 new MetadataCommand.ObserveBroker(REF.id(), 1_000, true, "no room"),

@@ -114,6 +114,11 @@ final class NodeBalance implements BalancerPort {
         return changeVoters(ChangeVotersRequest.newBuilder().setRemove(broker.value()));
     }
 
+    @Override
+    public CompletableFuture<?> moveVote(BrokerId from, BrokerId to) {
+        return changeVoters(ChangeVotersRequest.newBuilder().setAdd(to.value()).setInPlaceOf(from.value()));
+    }
+
     /** An earlier controller may have made the change, which then counts as a success. */
     private CompletableFuture<?> changeVoters(ChangeVotersRequest.Builder change) {
         return parts.session().changeVoters(change.setTimeoutMs(VOTER_CHANGE_MS).setIsRepeated(true));

@@ -16,6 +16,9 @@ public sealed interface BalanceEffect {
     /** Gives a broker a vote in the metadata quorum. */
     record AddVoter(BrokerId broker) implements BalanceEffect {}
 
+    /** Gives one broker's vote to another, in a single change of the quorum. */
+    record MoveVote(BrokerId from, BrokerId to) implements BalanceEffect {}
+
     /** Takes a broker's vote away. */
     record RemoveVoter(BrokerId broker) implements BalanceEffect {}
 }

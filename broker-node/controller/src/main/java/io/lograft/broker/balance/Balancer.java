@@ -23,6 +23,7 @@ public final class Balancer {
     private static final int MOVES_PER_COMMAND = 500;
 
     private BalanceMemory memory;
+    private VoteHealing votes = new VoteHealing();
     private long lastMs;
     /** Why the last change of the voters failed; empty if it succeeded. */
     private Optional<String> voterTrouble = Optional.empty();
@@ -41,9 +42,12 @@ public final class Balancer {
         memory.reported(broker, report, nowMs);
     }
 
-    /** The outcome of {@link BalanceEffect.AddVoter} or {@link BalanceEffect.RemoveVoter}. */
+    /** The outcome of an effect that changes the voters. */
     public void votersChanged(Optional<String> failure) {
         voterTrouble = failure;
+        if (failure.isEmpty()) {
+            votes.changed();
+        }
     }
 
     public Round decide(ClusterImage image, List<BrokerId> voters, BalanceSettings settings, long nowMs) {
@@ -57,6 +61,7 @@ public final class Balancer {
             layout.brokers().forEach(broker -> observe(layout, broker.image()).ifPresent(effects::add));
             commands(layout.moves()).forEach(command -> effects.add(new BalanceEffect.Submit(command)));
             effects.addAll(layout.diskMoves());
+            effects.addAll(votes.next(situation, voters));
             layout.brokers()
                     .forEach(broker -> RetirementSteps.next(image, broker.image(), broker.heldCount(), voters)
                             .ifPresent(effects::add));
@@ -67,7 +72,7 @@ public final class Balancer {
         boolean changesVoters = effects.stream()
                 .anyMatch(effect ->
                         effect instanceof BalanceEffect.AddVoter || effect instanceof BalanceEffect.RemoveVoter);
-        voterTrouble = voterTrouble.filter(failure -> changesVoters);
+        voterTrouble = voterTrouble.filter(failure -> changesVoters || votes.isMoving());
         return new Round(effects, BalanceStatus.of(layout, advice, voters, voterTrouble));
     }
 
@@ -97,6 +102,7 @@ public final class Balancer {
     private void passTime(long nowMs) {
         if (Math.abs(nowMs - lastMs) > GAP_MS_MAX) {
             memory = new BalanceMemory(nowMs);
+            votes = new VoteHealing();
         }
         lastMs = nowMs;
     }

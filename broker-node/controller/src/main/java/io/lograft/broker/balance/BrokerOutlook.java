@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the controller makes of a broker that is down, in maintenance, retiring or being filled.
+ * What the controller makes of a broker that is down, in maintenance, retiring, being filled or a voter's stand-in.
  *
  * @param downSinceMs 0 for a live broker
  * @param deadAtMs from when on it counts as dead; 0 for a live broker
@@ -37,6 +37,10 @@ public record BrokerOutlook(BrokerId broker, long downSinceMs, long deadAtMs, He
         if (layout.filling().contains(broker.id())) {
             clauses.add("is getting its share of the replicas");
         }
+        image.healing()
+                .standsInFor()
+                .filter(owner -> voters.contains(broker.id()))
+                .ifPresent(owner -> clauses.add("votes in place of broker " + owner));
         if (clauses.isEmpty()) {
             return Optional.empty();
         }

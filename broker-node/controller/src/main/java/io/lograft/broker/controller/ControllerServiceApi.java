@@ -240,6 +240,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.HandOverLeadership handOver -> false;
             case MetadataCommand.RaiseMetadataVersion raise -> true;
             case MetadataCommand.AddMissingReplicas add -> false;
+            case MetadataCommand.SetStandIn standIn -> false;
             case MetadataCommand.MoveReplicas move -> false;
             case MetadataCommand.ObserveBroker observe -> false;
             case MetadataCommand.JudgeBroker judge -> false;

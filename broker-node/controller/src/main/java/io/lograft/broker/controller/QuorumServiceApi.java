@@ -54,8 +54,8 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
 
     @Override
     public void changeVoters(ChangeVotersRequest request, StreamObserver<ChangeVotersResponse> response) {
-        // Only one of them is set; that of a transfer may be negative, for any other voter.
-        int named = Math.min(request.getAdd(), request.getRemove());
+        // Only the id of a transfer may be negative, for any other voter.
+        int named = Math.min(Math.min(request.getAdd(), request.getRemove()), request.getInPlaceOf());
         if (named < 0) {
             Responder.refuse(response, ErrorCode.INVALID_REQUEST, "no broker has the id " + named);
             return;
@@ -85,7 +85,14 @@ final class QuorumServiceApi extends QuorumServiceGrpc.QuorumServiceImplBase {
         Consumer<CommandReply> changed =
                 request.getIsRepeated() ? reply -> done.accept(VoterRules.ofRepeatedChange(reply)) : done;
         switch (request.getChangeCase()) {
-            case ADD -> changes.add(voting, new BrokerId(request.getAdd()), timeoutMs, changed);
+            case ADD -> {
+                BrokerId added = new BrokerId(request.getAdd());
+                if (request.hasInPlaceOf()) {
+                    changes.move(voting, new BrokerId(request.getInPlaceOf()), added, timeoutMs, changed);
+                } else {
+                    changes.add(voting, added, timeoutMs, changed);
+                }
+            }
             case REMOVE -> changes.remove(voting, new BrokerId(request.getRemove()), timeoutMs, changed);
             case TRANSFER_TO -> {
                 Optional<BrokerId> to = request.getTransferTo() < 0

@@ -62,7 +62,31 @@ final class VoterChanges {
     /** Makes the broker a voter. */
     void add(Quorum quorum, BrokerId broker, long timeoutMs, Consumer<CommandReply> done) {
         Rule rule = status -> VoterRules.refuseAdding(broker, status, image.get());
-        begin(quorum, rule, ADD_TRIES, timeoutMs, done, (status, leftMs, finish) -> {
+        begin(quorum, rule, ADD_TRIES, timeoutMs, done, adding(quorum, broker, Optional.empty()));
+    }
+
+    /**
+     * Gives one broker's vote to another in a single change, so the quorum never has an even size. If the vote is this
+     * broker's, it hands over, and its successor has to be asked.
+     */
+    void move(Quorum quorum, BrokerId from, BrokerId to, long timeoutMs, Consumer<CommandReply> done) {
+        Rule rule = status ->
+                VoterRules.refuseRemoving(from, status).or(() -> VoterRules.refuseAdding(to, status, image.get()));
+        if (from.equals(self)) {
+            begin(
+                    quorum,
+                    rule,
+                    HAND_OVER_TRIES,
+                    timeoutMs,
+                    done,
+                    (status, leftMs, finish) -> leave(quorum, leftMs, finish));
+        } else {
+            begin(quorum, rule, ADD_TRIES, timeoutMs, done, adding(quorum, to, Optional.of(from)));
+        }
+    }
+
+    private Step adding(Quorum quorum, BrokerId broker, Optional<BrokerId> inPlaceOf) {
+        return (status, leftMs, finish) -> {
             long deadlineMs = loop.clock().nowMs() + leftMs;
             LOG.info("broker {} is being added to the voters", broker);
             prepare(broker, quorum.formation(), Math.min(leftMs, PREPARE_MS_MAX), new Prepared() {
@@ -70,6 +94,8 @@ final class VoterChanges {
                 public void ready(Voter voter) {
                     VoterSet present = quorum.voters();
                     List<Voter> wanted = new ArrayList<>(present.voters());
+                    wanted.removeIf(other ->
+                            inPlaceOf.equals(Optional.of(other.address().broker())));
                     wanted.add(voter);
                     change(quorum, present, wanted, deadlineMs, finish);
                 }
@@ -82,7 +108,7 @@ final class VoterChanges {
                             code, "broker " + broker + " could not get ready to vote: " + failure.message() + advice));
                 }
             });
-        });
+        };
     }
 
     private static ErrorCode codeOf(RemoteError failure) {

@@ -86,6 +86,7 @@ final class BalanceSimulationTest {
             cluster.run(MINUTE);
             cluster.reportEvery(MINUTE * (1 + random.nextInt(10)));
             cluster.loseEffects(0.2);
+            cluster.voters.addAll(ids(1, 2, 3));
             Set<Integer> dead = new HashSet<>();
             for (int step = 0; step < 25; step++) {
                 disturb(cluster, random, dead);
@@ -93,6 +94,13 @@ final class BalanceSimulationTest {
             }
             cluster.run(8 * HOUR);
             cluster.assertWhole();
+            assertThat(cluster.voters)
+                    .as("seed %d", seed)
+                    .hasSize(3)
+                    .noneMatch(voter -> dead.contains(voter.value()))
+                    .containsAll(ids(1, 2, 3).stream()
+                            .filter(owner -> cluster.broker(owner.value()).isAvailableForMore())
+                            .toList());
             cluster.takeMoves();
             cluster.run(2 * HOUR);
             assertThat(cluster.takeMoves()).as("seed %d", seed).isEmpty();

@@ -62,6 +62,10 @@ final class SimulatedCluster {
     private static final long COPY_RATE = 50_000_000;
 
     final List<BrokerId> voters = new ArrayList<>();
+
+    /** The brokers whose Raft ports cannot be reached. */
+    final Set<BrokerId> unableToVote = new HashSet<>();
+
     private final BalanceMistake mistake;
     private final Random random;
     private final Map<BrokerId, SimulatedDisks> disks = new TreeMap<>();
@@ -333,8 +337,19 @@ final class SimulatedCluster {
                         move.partition().partition());
                 disks.get(move.broker()).put(assign(id, move.broker(), move.directory()), id, sizes.get(id));
             }
+            case BalanceEffect.MoveVote move -> moveVote(move);
             case BalanceEffect.AddVoter add -> voters.add(add.broker());
             case BalanceEffect.RemoveVoter remove -> voters.remove(remove.broker());
+        }
+    }
+
+    private void moveVote(BalanceEffect.MoveVote move) {
+        assertThat(voters).contains(move.from()).doesNotContain(move.to());
+        if (unableToVote.contains(move.to())) {
+            balancer.votersChanged(Optional.of("broker " + move.to() + " does not answer"));
+        } else {
+            voters.set(voters.indexOf(move.from()), move.to());
+            balancer.votersChanged(Optional.empty());
         }
     }
 

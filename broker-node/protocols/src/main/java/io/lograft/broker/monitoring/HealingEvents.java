@@ -23,6 +23,12 @@ final class HealingEvents {
         if (!retirement(now).equals(retirement(before))) {
             texts.add(broker + " " + retirement(now));
         }
+        if (!now.standsInFor().equals(before.standsInFor())) {
+            texts.add(broker
+                    + now.standsInFor()
+                            .map(owner -> " is to vote in place of broker " + owner)
+                            .orElse(" no longer stands in for another voter"));
+        }
         if (now.observed().isFilling() != before.observed().isFilling()) {
             texts.add(broker
                     + (now.observed().isFilling()

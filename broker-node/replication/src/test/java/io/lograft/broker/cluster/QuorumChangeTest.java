@@ -249,6 +249,32 @@ final class QuorumChangeTest {
     }
 
     @Test
+    void aDeadVotersVoteMovesInOneChangeAndReturnsFromTheController() throws Exception {
+        try (TestCluster cluster = TestCluster.patient(dir, 3)) {
+            cluster.startVoters();
+            TestBroker standIn = cluster.startObserver(4);
+            cluster.awaitLive(1, 2, 3, 4);
+            int victim = cluster.awaitController() == 3 ? 2 : 3;
+            cluster.brokers.get(victim).kill();
+
+            assertThat(ids(change(standIn, add(4).setInPlaceOf(victim)))).containsExactly(1, 5 - victim, 4);
+
+            TestBroker returned = cluster.startVoter(victim);
+            TestCluster.await("it knows", () -> returned.node.note().contains("was removed from the voters"));
+            cluster.awaitLive(1, 2, 3, 4);
+            change(standIn, ChangeVotersRequest.newBuilder().setTransferTo(4));
+
+            assertThat(ids(change(standIn, add(victim).setInPlaceOf(4)))).containsExactly(1, 2, 3);
+            TestCluster.await(
+                    "the stand-in has left", () -> standIn.node.quorum().isEmpty());
+            cluster.brokers.get(1).kill();
+            writeThrough(returned);
+            assertThat(standIn.fatal).isEmpty();
+            assertThat(returned.fatal).isEmpty();
+        }
+    }
+
+    @Test
     void voterThatLostOnlyItsRaftLogIsReplacedTheSameWay() throws Exception {
         try (TestCluster cluster = TestCluster.patient(dir, 3)) {
             cluster.startVoters();

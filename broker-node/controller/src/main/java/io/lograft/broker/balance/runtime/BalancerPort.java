@@ -32,4 +32,6 @@ public interface BalancerPort {
     CompletableFuture<?> addVoter(BrokerId broker);
 
     CompletableFuture<?> removeVoter(BrokerId broker);
+
+    CompletableFuture<?> moveVote(BrokerId from, BrokerId to);
 }

@@ -212,6 +212,10 @@ public final class BalancerRuntime {
             }
             case BalanceEffect.AddVoter add ->
                 changeVoters("giving broker " + add.broker() + " a vote", () -> port.addVoter(add.broker()));
+            case BalanceEffect.MoveVote move ->
+                changeVoters(
+                        "moving the vote of broker " + move.from() + " to broker " + move.to(),
+                        () -> port.moveVote(move.from(), move.to()));
             case BalanceEffect.RemoveVoter remove ->
                 changeVoters("taking the vote of broker " + remove.broker(), () -> port.removeVoter(remove.broker()));
         }

@@ -139,11 +139,16 @@ final class BalancerRuntimeTest implements BalancerPort {
 
     @Override
     public CompletableFuture<?> addVoter(BrokerId broker) {
-        throw new AssertionError("healing changes no vote");
+        throw new AssertionError("no broker votes here");
     }
 
     @Override
     public CompletableFuture<?> removeVoter(BrokerId broker) {
-        throw new AssertionError("healing changes no vote");
+        throw new AssertionError("no broker votes here");
+    }
+
+    @Override
+    public CompletableFuture<?> moveVote(BrokerId from, BrokerId to) {
+        throw new AssertionError("no broker votes here");
     }
 }
