@@ -129,7 +129,7 @@ export class Admin {
       } catch (error) {
         const failure = known(error);
         if (!failure.retriable || performance.now() >= deadline) throw error;
-        if (["UNAVAILABLE", "REQUEST_TIMED_OUT"].includes(failure.code)) this.#connection.avoid(link);
+        if (["UNAVAILABLE", "REQUEST_TIMED_OUT", "CONTROLLER_UNAVAILABLE"].includes(failure.code)) this.#connection.avoid(link);
         await retries.pause("an administration call", failure);
       } finally {
         link.close();

@@ -104,7 +104,7 @@ class Admin:
                 except LograftError as error:
                     if not error.retriable or time.monotonic() >= deadline:
                         raise
-                    if error.code in ("UNAVAILABLE", "REQUEST_TIMED_OUT"):
+                    if error.code in ("UNAVAILABLE", "REQUEST_TIMED_OUT", "CONTROLLER_UNAVAILABLE"):
                         self._connection.avoid(link)
                     time.sleep(retries.pause("an administration call", error))
 

@@ -129,6 +129,15 @@ class FailureTest {
     }
 
     @Test
+    void anIdleClientAsksAnotherBrokerIfItsOwnHasNoController() {
+        CompletableFuture<Object> asked = CompletableFuture.anyOf(fake.ignoreWatches(2), fake.ignoreWatches(3));
+        fake.loseController();
+        cluster.producer().send(ProducerRecord.of("orders", "1")).join();
+
+        assertThat(asked).succeedsWithin(30, TimeUnit.SECONDS);
+    }
+
+    @Test
     void aKilledBrokerIsLeftForTheNextLeader() {
         CompletableFuture<Void> killing = CompletableFuture.runAsync(
                 () -> {

@@ -37,6 +37,9 @@ public final class Metadata {
     private static final long PROBE_TIMEOUT_MS = 2_000;
     private static final long SUSPECT_AGAIN_MS = 2_000;
 
+    /** A broker that names no controller so many times in a row may be cut off, and then tells of no more changes. */
+    private static final int PROBES_WITHOUT_CONTROLLER = 4;
+
     private final ClientLoop loop;
     private final Connections connections;
     private final MetadataCache cache = new MetadataCache();
@@ -238,6 +241,7 @@ public final class Metadata {
         private final Channel channel;
         private final ClientCall<WatchMetadataRequest, WatchMetadataResponse> call;
         private boolean hasAnswered;
+        private int probesWithoutController;
 
         private Watch(ServerAddress address) {
             this.address = address;
@@ -330,6 +334,11 @@ public final class Metadata {
                 if (reply.failure() == null) {
                     connections.learn(address, reply.answer().getAnsweredBy());
                     loop.schedule(this::probe, PROBE_EVERY_MS);
+                    probesWithoutController = reply.answer().getControllerId() < 0 ? probesWithoutController + 1 : 0;
+                    if (probesWithoutController >= PROBES_WITHOUT_CONTROLLER && this == watch && !isClosed) {
+                        probesWithoutController = 0;
+                        suspect();
+                    }
                 } else {
                     replace(reply.failure());
                 }

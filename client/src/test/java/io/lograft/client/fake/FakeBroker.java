@@ -161,7 +161,7 @@ final class FakeBroker {
                     .setClusterId(cluster.clusterId)
                     .setAnsweredBy(id)
                     .setMetadataVersion(cluster.metadataVersion)
-                    .setControllerId(1)
+                    .setControllerId(cluster.controllerId)
                     .addAllBrokers(cluster.describeBrokers())
                     .build());
             out.onCompleted();

@@ -61,6 +61,8 @@ public final class FakeCluster implements AutoCloseable {
     /** As DescribeCluster tells it. */
     public volatile int metadataVersion;
 
+    volatile int controllerId = 1;
+
     /** Runs before each request that appends at an offset. */
     public volatile Consumer<FakePartition> beforeImport = partition -> {};
 
@@ -245,6 +247,11 @@ public final class FakeCluster implements AutoCloseable {
     /** From now on the broker takes watches and tells them nothing; completes once it has taken one. */
     public CompletableFuture<Void> ignoreWatches(int broker) {
         return broker(broker).ignoreWatches();
+    }
+
+    /** From now on the brokers say that they have no controller. */
+    public void loseController() {
+        controllerId = -1;
     }
 
     /** Stops a broker's server. */

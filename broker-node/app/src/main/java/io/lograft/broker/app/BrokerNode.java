@@ -15,6 +15,7 @@ import io.lograft.broker.app.listeners.VoterPorts;
 import io.lograft.broker.app.member.BrokerReadiness;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.app.member.ClusterMemberSettings;
+import io.lograft.broker.app.member.CutOffWatch;
 import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.app.member.RememberedVoters;
 import io.lograft.broker.app.process.OpenFileLimit;
@@ -141,6 +142,7 @@ public final class BrokerNode implements AutoCloseable {
                     node.member.vitals()::latest,
                     image -> HealthSettings.of(
                             image, node.config.brokerId(), node.serviceParts.settings()::startedWith));
+            new CutOffWatch(node.member).start();
             new NodeCopyRates(node.member, node.metrics, node.balance::settings).start();
             VoterPorts.checkRaftListener(node.config);
             node.kafka.reserve(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);

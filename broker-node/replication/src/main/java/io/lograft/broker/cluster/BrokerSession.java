@@ -170,7 +170,8 @@ public final class BrokerSession implements ControllerLink, AutoCloseable {
                 .setBrokerId(config.broker().value())
                 .setBrokerEpoch(brokerEpoch)
                 .setIncarnationId(incarnation)
-                .setClusterId(clusterId);
+                .setClusterId(clusterId)
+                .setHasController(controller != null);
     }
 
     /** The newest metadata; empty before the first contact with a controller. */

@@ -53,6 +53,7 @@ public final class Endpoints implements AutoCloseable {
     private final ThreadPerTask httpThreads;
     private final HealthStatusManager health = new HealthStatusManager();
     private final AtomicReference<ServingStatus> told = new AtomicReference<>();
+    private GrpcGate gate;
     private Server server;
     private HttpPort http;
 
@@ -81,7 +82,7 @@ public final class Endpoints implements AutoCloseable {
     /** Opens both ports; fails with a {@link PortTakenException} that names the listener. */
     public void start(LeaderWaits leaderWaits, Function<HttpEndpoints.Detail, String> scrape, Consumer<Routes> console)
             throws IOException {
-        GrpcGate gate = security.newGate(leaderWaits);
+        gate = security.newGate(leaderWaits);
         CallBudgets budgets = new CallBudgets(security.transport().admission());
         BudgetMeters.register(metrics, security.transport().admission());
         NettyServerBuilder builder = security.transport()
@@ -123,9 +124,15 @@ public final class Endpoints implements AutoCloseable {
 
     /**
      * Has the health service of gRPC say the same as {@code /readyz}, for the broker and for each of its services. To
-     * be called several times a second; those who watch the service hear of changes only.
+     * be called several times a second; those who watch the service hear of changes only. The gate learns
+     * whether the broker is cut off.
      */
     public void tellHealth() {
+        if (readiness.isCutOff()) {
+            gate.sendClientsAway();
+        } else {
+            gate.takeClients();
+        }
         ServingStatus status = readiness.isReady() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         if (told.getAndSet(status) == status) {
             return;

@@ -27,6 +27,7 @@ public final class BrokerReadiness {
     private volatile Supplier<Optional<BrokerImage>> registration = Optional::empty;
     private volatile boolean isRecovering;
     private volatile boolean isFinal;
+    private volatile boolean isCutOff;
 
     public BrokerReadiness(BrokerId broker) {
         this.broker = broker;
@@ -79,6 +80,15 @@ public final class BrokerReadiness {
         if (!isFinal) {
             obstacle = reason;
         }
+    }
+
+    void follow(CutOffVerdict verdict) {
+        isCutOff = verdict.isCutOff();
+    }
+
+    /** True while other brokers may have a controller that this one does not reach. */
+    public boolean isCutOff() {
+        return isCutOff;
     }
 
     /** It will not serve any more. */

@@ -294,6 +294,11 @@ final class GatedCall<Q, R> extends ForwardingServerCall.SimpleForwardingServerC
         }
     }
 
+    /** Ends the call between two of its events. */
+    void endInTurn(Failure reason) {
+        events.execute(() -> end(reason));
+    }
+
     void end(Failure refusal) {
         StatusRuntimeException failure = GrpcErrors.exception(refusal.code(), refusal.message());
         end(failure.getStatus(), failure.getTrailers());

@@ -60,6 +60,7 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
     private final LeaderWaits leaderWaits;
     private final EventLoop timers;
     private final Set<GatedCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean isCutOff;
 
     /**
      * Judges open calls again from now on.
@@ -83,6 +84,21 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         if (gatekeeper.mode() != SecurityMode.OPEN) {
             timers.scheduleEvery(Gatekeeper.LOOK_MS, () -> open.forEach(GatedCall::judgeAgain));
         }
+    }
+
+    /** Ends and refuses the {@link CutOffCalls}. Calling it again changes nothing. */
+    public void sendClientsAway() {
+        if (!isCutOff) {
+            isCutOff = true;
+            open.stream()
+                    .filter(call -> CutOffCalls.isEnded(call.getMethodDescriptor()))
+                    .forEach(call -> call.endInTurn(CutOffCalls.FAILURE));
+        }
+    }
+
+    /** Takes back {@link #sendClientsAway}. */
+    public void takeClients() {
+        isCutOff = false;
     }
 
     @Override
@@ -137,6 +153,10 @@ public final class GrpcGate extends ServerTransportFilter implements ServerInter
         }
         if (gatekeeper.lackOfMetadata().isPresent() && !StartingCalls.isServed(method)) {
             gated.end(new Failure(ErrorCode.UNAVAILABLE, "this broker is starting, and has reached no controller yet"));
+            return gated.listener();
+        }
+        if (isCutOff && CutOffCalls.isRefused(method)) {
+            gated.end(CutOffCalls.FAILURE);
             return gated.listener();
         }
         logins.admit(
