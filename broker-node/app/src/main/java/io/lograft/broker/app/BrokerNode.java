@@ -196,6 +196,7 @@ public final class BrokerNode implements AutoCloseable {
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
         readiness.noteFrom(this::note);
+        readiness.alsoHoldsStops(controller::unusableVote);
         readiness.alsoAwaits(controller::missing, this::lastObstacle);
         session.addListener(new UncleanElectionAlarm(config.brokerId(), metrics));
         session.addListener(new StoredExcesses(LOG::warn));

@@ -221,6 +221,11 @@ public final class ControllerNode implements AutoCloseable {
                 : "";
     }
 
+    /** Why this broker cannot use the vote that the quorum counts on; empty if it can, or has none. */
+    public String unusableVote() {
+        return heard.addresses().stream().anyMatch(voter -> voter.broker().equals(self)) ? note() : "";
+    }
+
     /** The obstacle to forming the quorum; empty where there is none, or the quorum is formed. */
     public String missing() {
         return missing;

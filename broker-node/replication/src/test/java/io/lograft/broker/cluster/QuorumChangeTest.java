@@ -236,6 +236,8 @@ final class QuorumChangeTest {
             assertThat(empty.fatal).isEmpty();
             writeThrough(empty);
 
+            TestCluster.await(
+                    "no other voter may stop", () -> !empty.node.unusableVote().isEmpty());
             assertThat(refusal(empty, add(victim))).isEqualTo(ErrorCode.ALREADY_A_VOTER);
             change(empty, remove(victim));
             assertThat(ids(change(empty, add(victim)))).containsExactly(1, 2, 3);
@@ -262,6 +264,7 @@ final class QuorumChangeTest {
             TestBroker returned = cluster.startVoter(victim);
             TestCluster.await("it knows", () -> returned.node.note().contains("was removed from the voters"));
             cluster.awaitLive(1, 2, 3, 4);
+            assertThat(returned.node.unusableVote()).isEmpty();
             change(standIn, ChangeVotersRequest.newBuilder().setTransferTo(4));
 
             assertThat(ids(change(standIn, add(victim).setInPlaceOf(4)))).containsExactly(1, 2, 3);

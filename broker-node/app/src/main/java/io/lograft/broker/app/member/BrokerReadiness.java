@@ -23,6 +23,7 @@ public final class BrokerReadiness {
     private volatile Supplier<String> quorumMissing = () -> "";
     private volatile Supplier<String> voterObstacle = () -> "";
     private volatile Supplier<String> lagging = () -> "";
+    private volatile Supplier<String> danger = () -> "";
     private volatile boolean hasBeenInSync;
     private volatile Supplier<Optional<BrokerImage>> registration = Optional::empty;
     private volatile boolean isRecovering;
@@ -58,6 +59,15 @@ public final class BrokerReadiness {
     /** Sets the source of this broker's metadata, which have the controller's verdicts on its health. */
     void verdictsFrom(Supplier<Optional<BrokerImage>> source) {
         registration = source;
+    }
+
+    /** Adds a source of reasons why no other broker should stop now; it gives an empty text for none. */
+    public synchronized void alsoHoldsStops(Supplier<String> source) {
+        Supplier<String> earlier = danger;
+        danger = () -> {
+            String first = earlier.get();
+            return first.isEmpty() ? source.get() : first;
+        };
     }
 
     /** The broker reads its logs until this is done, which explains any other obstacle. */
@@ -126,9 +136,9 @@ public final class BrokerReadiness {
     }
 
     /**
-     * Whether a rolling restart may go on to the next broker: this one has been ready with its replicas in sync. That
-     * holds until it stops. Otherwise an election of the controller would take all brokers out of a load balancer, though
-     * their leaders still serve.
+     * Whether a rolling restart may go on to the next broker: this one has been ready with its replicas in sync. After
+     * that it fails only while the cluster could not spare another broker because of this one. An election of the
+     * controller must not take all brokers out of a load balancer, as their leaders still serve.
      */
     public HttpEndpoints.State inSyncReadiness() {
         if (!hasBeenInSync || isFinal) {
@@ -141,6 +151,10 @@ public final class BrokerReadiness {
                 return new HttpEndpoints.State(false, behind);
             }
             hasBeenInSync = true;
+        }
+        String why = isCutOff ? "cut off from its cluster" : danger.get();
+        if (!why.isEmpty()) {
+            return new HttpEndpoints.State(false, why);
         }
         return new HttpEndpoints.State(true, "broker " + broker + " has caught up since its start" + noted());
     }

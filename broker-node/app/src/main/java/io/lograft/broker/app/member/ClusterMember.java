@@ -127,6 +127,7 @@ public final class ClusterMember {
                 settings.session(), loop, environment.dialer().undisturbed(), relay, interceptors.session());
         readiness.verdictsFrom(() -> session.image().broker(self));
         readiness.laggingFrom(() -> LaggingReplicas.describe(session.image(), self));
+        readiness.alsoHoldsStops(() -> LaggingReplicas.danger(session.image(), self));
         peers = new PeerChannels(environment.dialer(), new ImageFacts(session::image)::address);
         leaders = new LeaderConnections(loop, peers, registry, this::hello);
         session.addListener(new LivePeers(self, leaders::keepOpen));

@@ -1,13 +1,20 @@
 package io.lograft.broker.app.member;
 
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.Amount;
 import io.lograft.model.BrokerId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
-/** The replicas of a restarted broker that must catch up before the next broker may stop. */
+/** The replicas of a broker that must catch up before another broker may stop. */
 final class LaggingReplicas {
+    /** Kubernetes may evict one unready pod, but none of two. More would only leave its service with fewer brokers. */
+    private static final int UNREADY_MAX = 2;
+
     private LaggingReplicas() {}
 
     /** One line for people; empty if there are none. Walks over all partitions. */
@@ -23,6 +30,37 @@ final class LaggingReplicas {
             }
         }
         return count == 0 ? "" : Amount.present(count, "replica") + " not in sync yet, such as " + first;
+    }
+
+    /**
+     * Why the stop of another broker would stop writes; empty if that is not for this broker to say. All brokers choose
+     * the same ones to say it, and never all that are live.
+     */
+    static String danger(ClusterImage image, BrokerId broker) {
+        Map<BrokerId, String> missed = new TreeMap<>();
+        for (TopicImage topic : image.topics()) {
+            for (PartitionImage partition : topic.partitions()) {
+                if (partition.isUnderReplicated() && partition.isr().size() <= topic.minimum(partition)) {
+                    partition.replicaIds().stream()
+                            .filter(id -> isAwaited(partition, id))
+                            .forEach(id ->
+                                    missed.computeIfAbsent(id, first -> topic.name() + "-" + partition.partition()));
+                }
+            }
+        }
+        List<BrokerId> live = image.replicaBrokers().stream()
+                .filter(BrokerImage::isLive)
+                .map(BrokerImage::id)
+                .toList();
+        boolean saysIt = live.contains(broker)
+                ? missed.keySet().stream()
+                        .filter(live::contains)
+                        .limit(Math.min(UNREADY_MAX, live.size() - 1))
+                        .anyMatch(broker::equals)
+                : missed.containsKey(broker);
+        return saysIt
+                ? "its replica of " + missed.get(broker) + " is not in sync, so another broker's stop would stop writes"
+                : "";
     }
 
     /**

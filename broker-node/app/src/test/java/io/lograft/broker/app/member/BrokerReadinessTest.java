@@ -70,4 +70,22 @@ class BrokerReadinessTest {
         readiness.stopping();
         assertThat(readiness.inSyncReadiness().isFine()).isFalse();
     }
+
+    @Test
+    void aBrokerThatFallsBehindOrIsCutOffHoldsUpTheStopsOfOthers() {
+        String[] danger = {""};
+        readiness.alsoHoldsStops(() -> danger[0]);
+        readiness.alsoHoldsStops(() -> "");
+        readiness.ready();
+        assertThat(readiness.inSyncReadiness().isFine()).isTrue();
+
+        danger[0] = "its replica is not in sync";
+        assertThat(readiness.inSyncReadiness().isFine()).isFalse();
+        assertThat(readiness.readiness().isFine()).isTrue();
+        danger[0] = "";
+        assertThat(readiness.inSyncReadiness().isFine()).isTrue();
+
+        readiness.follow(CutOffVerdictTest.cutOff());
+        assertThat(readiness.inSyncReadiness().text()).isEqualTo("cut off from its cluster");
+    }
 }
