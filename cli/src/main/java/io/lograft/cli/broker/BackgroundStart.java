@@ -91,7 +91,9 @@ final class BackgroundStart {
             }
             if (when == Return.ONCE_OTHERS_ARE_NEEDED
                     && ReadyProbe.isTaken(local(config.network().grpc()))) {
-                String silent = silentVoters(config, ReadyProbe::isTaken);
+                String silent = ReadyProbe.state(local(config.network().http())).contains(QuorumFormation.AWAITS_SECOND)
+                        ? "a second broker of controller.quorum.bootstrap.servers"
+                        : silentVoters(config, ReadyProbe::isTaken);
                 if (!silent.isEmpty()) {
                     err.println("note: the broker (process " + process.pid() + ", output in " + output + ") waits for "
                             + silent);

@@ -35,7 +35,9 @@ class KafkaFilesTest {
 
     @Test
     void theyMeanWhatTheyMeanInKafka() throws Exception {
-        start(1, "process.roles=controller\ndelete.topic.enable=false");
+        assertThat(launch(1, "process.roles=controller\ndelete.topic.enable=false")
+                        .err())
+                .contains("waits for a second broker");
         start(2, "process.roles=broker,controller");
         start(3, "process.roles=broker,controller");
         lograft(2, "metadata add-voter 2").orFail();
@@ -55,6 +57,10 @@ class KafkaFilesTest {
     }
 
     private void start(int id, String settings) throws Exception {
+        assertThat(launch(id, settings).orFail()).contains("is ready");
+    }
+
+    private Shell.Result launch(int id, String settings) throws Exception {
         String bootstrap = IntStream.rangeClosed(1, NODES)
                 .mapToObj(node -> "localhost:" + (grpcPort(node) + 1) + "/" + grpcPort(node))
                 .collect(Collectors.joining(","));
@@ -71,7 +77,7 @@ class KafkaFilesTest {
                         "controller.listener.names=CONTROLLER",
                         "controller.quorum.bootstrap.servers=" + bootstrap,
                         "log.dirs=" + directory.resolve(Integer.toString(id))));
-        assertThat(type("bin/kafka-server-start.sh -daemon " + file).orFail()).contains("is ready");
+        return type("bin/kafka-server-start.sh -daemon " + file);
     }
 
     private void kill(int id) throws Exception {

@@ -19,6 +19,9 @@ public final class QuorumFormation {
     /** Begins the reason of a voter that waits for the others to form a new quorum. */
     public static final String FORMING = "the quorum forms once all voters are up";
 
+    /** Begins the reason of a first broker that founds no cluster as long as it is alone. */
+    public static final String AWAITS_SECOND = "waiting for a second broker of metadata.bootstrap.servers";
+
     /**
      * A voter's report about itself.
      *

@@ -1,5 +1,6 @@
 package io.lograft.metadata.setting;
 
+import static io.lograft.metadata.setting.AllowedValues.flag;
 import static io.lograft.metadata.setting.AllowedValues.list;
 import static io.lograft.metadata.setting.AllowedValues.text;
 import static io.lograft.metadata.setting.NumberRange.ints;
@@ -23,6 +24,13 @@ public final class QuorumSettingTable {
                     + " that finds a cluster there joins it, and does not create a new one. If the gRPC port is"
                     + " left out, 7400, 7410 and so on are tried. In a Kafka file,"
                     + " controller.quorum.bootstrap.servers sets this key.");
+
+    public static final Setting<Boolean> BOOTSTRAP_ALONE = ROWS.broker("metadata.bootstrap.alone", flag())
+            .byDefault(false)
+            .described(
+                    "Whether a broker without metadata may create a cluster while no other broker of"
+                            + " metadata.bootstrap.servers is up. Set it only for the first start, because a broker that has"
+                            + " lost its disk would create a second cluster. In a Kafka file, zookeeper.connect sets this key.");
 
     public static final Setting<String> METADATA_DIR = ROWS.broker("metadata.dir", text("a directory"))
             .kafkaKey("metadata.log.dir")

@@ -147,7 +147,8 @@ public final class BrokerNode implements AutoCloseable {
             VoterPorts.checkRaftListener(node.config);
             node.kafka.reserve(node.serviceParts, node.sharedServices, node.security, node.fetchLoops, node.metrics);
             VoterPorts.warnOfStaleVoters(node.config, node.grpcPort());
-            node.controller.start(node.config.metadata().bootstrap());
+            node.controller.start(new ControllerNode.Bootstrap(
+                    node.config.metadata().bootstrap(), node.config.metadata().foundsAlone()));
             node.kafka.openWhenUnfenced(node.systemThreads.workers("listeners", 1), fatal);
             node.member.start(announcer.roleKnown());
             if (node.config.storage().upkeep().cleaner().isEnabled()) {

@@ -7,9 +7,12 @@ import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.ratis.VoterAddress;
 import io.lograft.metadata.ratis.VoterSet;
 import io.lograft.model.AddressText;
+import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ControllerServiceGrpc;
 import io.lograft.proto.v1.FindControllerRequest;
 import io.lograft.proto.v1.FindControllerResponse;
+import io.lograft.proto.v1.ProbeRequest;
+import io.lograft.proto.v1.ProbeResponse;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -24,7 +27,8 @@ import java.util.stream.Collectors;
 
 /**
  * Looks for a running cluster at the addresses of {@code metadata.bootstrap.servers}. Only a refused connection or an
- * unknown host name proves that no broker is there: a silent address may be a slow one. Blocks its thread.
+ * unknown host name proves that no broker is there: a silent address may be a slow one. And only
+ * another new broker shows that the cluster is new, because all of its brokers may be down. Blocks its thread.
  */
 final class ClusterSearch {
     private static final int ANSWER_MS = 3_000;
@@ -37,13 +41,16 @@ final class ClusterSearch {
         /** No broker told of a cluster, but one may run at these addresses. */
         record Unsure(SortedSet<String> addresses) implements Finding {}
 
-        /** No cluster runs at any address. */
+        /** The cluster is new: another broker has never been in one, or there is no other address. */
+        record Fresh() implements Finding {}
+
+        /** No other broker runs at any address. */
         record None() implements Finding {}
     }
 
     /** Asks one address. */
     interface Questions {
-        /** The voters that a broker at the gRPC port knows, which may be none; {@code Unsure} if it is silent. */
+        /** What a broker at the gRPC port knows; {@code Unsure} if it is silent, or has a cluster but knows no voters. */
         Finding askBroker(VoterAddress place);
 
         /** False only if the Raft port is certainly closed. It opens when a quorum has formed. */
@@ -64,6 +71,7 @@ final class ClusterSearch {
         Set<Integer> raftPorts = places.stream().map(VoterAddress::raftPort).collect(Collectors.toSet());
         SortedSet<String> unsure = new TreeSet<>();
         Set<String> asked = new TreeSet<>(Set.of(grpc(self), raft(self)));
+        boolean isFresh = places.stream().allMatch(place -> raft(place).equals(raft(self)));
         for (VoterAddress place : places) {
             if (asked.add(grpc(place))) {
                 Finding answer = questions.askBroker(place);
@@ -73,6 +81,7 @@ final class ClusterSearch {
                                 .anyMatch(voter -> raftPorts.contains(voter.raftPort()))) {
                     return found;
                 }
+                isFresh |= answer instanceof Finding.Fresh;
                 if (answer instanceof Finding.Unsure silent) {
                     unsure.addAll(silent.addresses());
                 }
@@ -81,7 +90,10 @@ final class ClusterSearch {
                 unsure.add(raft(place));
             }
         }
-        return unsure.isEmpty() ? new Finding.None() : new Finding.Unsure(unsure);
+        if (!unsure.isEmpty()) {
+            return new Finding.Unsure(unsure);
+        }
+        return isFresh ? new Finding.Fresh() : new Finding.None();
     }
 
     private static String grpc(VoterAddress place) {
@@ -93,7 +105,7 @@ final class ClusterSearch {
     }
 
     /** Asks over the network. */
-    record OverNetwork(GrpcTransport transport) implements Questions {
+    record OverNetwork(GrpcTransport transport, BrokerId self) implements Questions {
         @Override
         public Finding askBroker(VoterAddress place) {
             ManagedChannel channel = transport.channel(place.host(), place.grpcPort());
@@ -101,6 +113,9 @@ final class ClusterSearch {
                 FindControllerResponse answer = ControllerServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
                         .findController(FindControllerRequest.getDefaultInstance());
+                if (answer.getVoters().getVotersCount() == 0) {
+                    return withoutVoters(place, channel);
+                }
                 return new Finding.Found(VoterSet.parse(
                         answer.getVoters().getIndex(), answer.getVoters().getVotersList()));
             } catch (StatusRuntimeException failed) {
@@ -112,6 +127,17 @@ final class ClusterSearch {
             } finally {
                 channel.shutdownNow();
             }
+        }
+
+        /** A restarted broker without a vote knows no voters yet. And an address may be this broker's by another name. */
+        private Finding withoutVoters(VoterAddress place, ManagedChannel channel) {
+            ProbeResponse other = ControllerServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
+                    .probe(ProbeRequest.getDefaultInstance());
+            if (other.getBrokerId() == self.value()) {
+                return new Finding.None();
+            }
+            return other.getClusterId().isEmpty() ? new Finding.Fresh() : unsure(place);
         }
 
         private static Finding unsure(VoterAddress place) {

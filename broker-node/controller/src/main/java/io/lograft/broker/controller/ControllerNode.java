@@ -83,6 +83,9 @@ public final class ControllerNode implements AutoCloseable {
 
     private volatile boolean isClosed;
 
+    /** Where a broker without metadata looks for its cluster, and whether it may found one if no broker is there. */
+    public record Bootstrap(List<VoterAddress> places, boolean foundsAlone) {}
+
     /**
      * Starts nothing yet.
      *
@@ -259,18 +262,18 @@ public final class ControllerNode implements AutoCloseable {
 
     /** On a voter: opens its directory now; forms or joins the quorum in the background. */
     public void start() throws IOException {
-        start(List.of());
+        start(new Bootstrap(List.of(), true));
     }
 
     /** The same for a broker that first looks for a running cluster at these places, unless it has metadata. */
-    public void start(List<VoterAddress> bootstrap) throws IOException {
+    public void start(Bootstrap bootstrap) throws IOException {
         startVoter(bootstrap);
-        if (!config.isNamed() && voterStart == null && !bootstrap.isEmpty()) {
+        if (!config.isNamed() && voterStart == null && !bootstrap.places().isEmpty()) {
             starter.execute(() -> findsCluster(bootstrap));
         }
     }
 
-    private void startVoter(List<VoterAddress> bootstrap) throws IOException {
+    private void startVoter(Bootstrap bootstrap) throws IOException {
         if (config.isNamed()) {
             directory = QuorumDirectory.open(config.dir(), self);
         } else if (QuorumDirectory.isPresent(config.dir())) {
@@ -291,7 +294,7 @@ public final class ControllerNode implements AutoCloseable {
         } else if (config.isNamed() || directory.formation().isPresent()) {
             voterStart = new VoterStart(self, directory.formation().isEmpty());
             starter.execute(() -> {
-                if (directory.formation().isPresent() || bootstrap.isEmpty() || !findsCluster(bootstrap)) {
+                if (directory.formation().isPresent() || bootstrap.places().isEmpty() || !findsCluster(bootstrap)) {
                     startQuorum();
                 } else if (!isClosed) {
                     stayOutside("its metadata directory is new, and its cluster runs already. "
@@ -314,8 +317,9 @@ public final class ControllerNode implements AutoCloseable {
     }
 
     /** False if this broker is to found the cluster. True once the cluster is found, or this broker stops. */
-    private boolean findsCluster(List<VoterAddress> bootstrap) {
-        ClusterSearch search = new ClusterSearch(config.self(), bootstrap, new ClusterSearch.OverNetwork(transport));
+    private boolean findsCluster(Bootstrap bootstrap) {
+        ClusterSearch search =
+                new ClusterSearch(config.self(), bootstrap.places(), new ClusterSearch.OverNetwork(transport, self));
         // A broker whose logs belong to a cluster would be refused by any that it founded.
         boolean mayFound = config.isNamed() && facts.identity().getClusterId().isEmpty();
         while (!isClosed && heard.voters().isEmpty()) {
@@ -324,7 +328,8 @@ public final class ControllerNode implements AutoCloseable {
                 found = cluster.voters();
                 break;
             }
-            if (mayFound && finding instanceof ClusterSearch.Finding.None) {
+            boolean isAlone = finding instanceof ClusterSearch.Finding.None;
+            if (mayFound && (finding instanceof ClusterSearch.Finding.Fresh || (isAlone && bootstrap.foundsAlone()))) {
                 LOG.warn(
                         "no cluster runs at the addresses of metadata.bootstrap.servers, so broker {} founds a new one",
                         self);
@@ -340,9 +345,13 @@ public final class ControllerNode implements AutoCloseable {
 
     private void waitsFor(ClusterSearch.Finding finding) {
         String reason = finding instanceof ClusterSearch.Finding.Unsure silent
-                ? "a cluster may run at " + silent.addresses() + "; waiting for an answer, so as not to found a second"
+                ? "a cluster may run at " + silent.addresses() + "; waiting for its voters, so as not to found a second"
                         + " one. If a broker there has its own gRPC port, write its address as HOST:PORT/GRPC_PORT"
-                : "the logs belong to a cluster, but the metadata directory is new; waiting for its other brokers";
+                : facts.identity().getClusterId().isEmpty()
+                        ? QuorumFormation.AWAITS_SECOND
+                                + ", to learn whether the cluster exists already. To create a new cluster with this"
+                                + " broker alone, set metadata.bootstrap.alone=true"
+                        : "the logs belong to a cluster, but the metadata directory is new; waiting for its other brokers";
         if (!reason.equals(missing)) {
             LOG.warn("{}", reason);
             missing = reason;

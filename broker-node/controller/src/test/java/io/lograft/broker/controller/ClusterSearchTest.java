@@ -42,11 +42,17 @@ final class ClusterSearchTest {
     }
 
     @Test
-    void newBrokersAndThoseOfAnotherClusterAreNone() {
-        assertThat(look(
-                        Map.of("a", SILENT, "b", new Finding.Found(VoterSet.UNKNOWN), "c", knows("1@c:7401/7400")),
-                        Set.of("a")))
+    void itselfAndTheBrokersOfAnotherClusterAreNone() {
+        assertThat(look(Map.of("a", SILENT, "c", knows("1@c:7401/7400")), Set.of("a")))
                 .isEqualTo(new Finding.None());
+    }
+
+    @Test
+    void onlyAnotherNewBrokerShowsThatTheClusterIsNew() {
+        Finding fresh = new Finding.Fresh();
+        assertThat(look(Map.of(), Set.of())).isEqualTo(new Finding.None());
+        assertThat(look(Map.of("c", fresh), Set.of())).isEqualTo(fresh);
+        assertThat(look(Map.of("b", SILENT, "c", fresh), Set.of())).isEqualTo(SILENT);
     }
 
     private static Finding knows(String voter) {

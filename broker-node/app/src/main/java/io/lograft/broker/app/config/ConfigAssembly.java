@@ -188,6 +188,7 @@ final class ConfigAssembly {
                 values.value(ConfigKeys.METADATA_DIR),
                 voters,
                 values.optional(ConfigKeys.BOOTSTRAP_SERVERS).orElse(List.of()),
+                values.value(QuorumSettingTable.BOOTSTRAP_ALONE),
                 timings,
                 leaderReturn());
     }

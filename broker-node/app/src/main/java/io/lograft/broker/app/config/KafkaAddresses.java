@@ -128,6 +128,10 @@ final class KafkaAddresses {
         List<String> bootstrap = bootstrap();
         if (bootstrap.size() > 1) {
             settings.put("metadata.bootstrap.servers", String.join(",", bootstrap));
+            if (!kafka.containsKey("controller.quorum.bootstrap.servers")) {
+                // The addresses beside a ZooKeeper are guesses, so there may be no second broker to wait for.
+                settings.put("metadata.bootstrap.alone", kafka.getOrDefault("metadata.bootstrap.alone", "true"));
+            }
         }
         if (!clients.isEmpty()) {
             settings.put("kafka.listener.names", String.join(",", clients.keySet()));

@@ -14,6 +14,7 @@ import java.util.List;
  * @param directory where a voter keeps the Raft log and the metadata store
  * @param voters Raft addresses of all voters, by broker id
  * @param bootstrap further places at which the cluster may be found, each with {@link #UNKNOWN_VOTER} as its id
+ * @param foundsAlone whether a cluster may be founded while no broker answers at those places
  * @param timings its timeouts
  * @param leaderReturn when its controller returns leaderships to their preferred replicas
  */
@@ -21,6 +22,7 @@ public record MetadataConfig(
         Path directory,
         List<VoterAddress> voters,
         List<VoterAddress> bootstrap,
+        boolean foundsAlone,
         QuorumTimings timings,
         LeaderReturnSettings leaderReturn) {
     /** The key of {@link #directory}, for messages about it. */

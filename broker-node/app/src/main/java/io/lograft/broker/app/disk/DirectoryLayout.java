@@ -53,6 +53,11 @@ public final class DirectoryLayout {
             refuseKafkas(StorageConfig.DIRECTORIES_KEY, directory);
         }
         refuseKafkas(MetadataConfig.DIRECTORY_KEY, config.metadata().directory());
+        List<Path> all = new ArrayList<>(config.storage().directories());
+        if (!isShared(config)) {
+            all.add(config.metadata().directory());
+        }
+        ExpectedMounts.OF_MACHINE.check(all);
         ConfigException unusable = null;
         boolean isOneUsable = false;
         for (Path directory : config.storage().directories()) {
@@ -73,6 +78,7 @@ public final class DirectoryLayout {
         if (config.isVoter()) {
             prepare(MetadataConfig.DIRECTORY_KEY, metadataDirectory(config));
         }
+        ExpectedMounts.OF_MACHINE.remember(all);
     }
 
     /**
@@ -90,7 +96,7 @@ public final class DirectoryLayout {
                 .anyMatch(logs -> real(logs).equals(metadata));
     }
 
-    private static Path real(Path path) {
+    static Path real(Path path) {
         try {
             return path.toRealPath();
         } catch (IOException notThere) {
