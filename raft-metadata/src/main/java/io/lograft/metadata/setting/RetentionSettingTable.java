@@ -91,7 +91,7 @@ public final class RetentionSettingTable {
                     "log.cleaner.dedupe.buffer.size", longsFrom(1).adjustedTo(1024, 16L << 30))
             .byDefault(32 << 20)
             .described("The memory for the keys of one compaction run. Each key takes 24 bytes. A partition with more"
-                    + " keys takes several runs.");
+                    + " keys takes several runs. The log directories get equal parts of it.");
 
     public static final Setting<Integer> CLEANER_BUFFER_BYTES = ROWS.broker(
                     "log.cleaner.io.buffer.size", intsFrom(0).adjustedTo(4096, 64 << 20))

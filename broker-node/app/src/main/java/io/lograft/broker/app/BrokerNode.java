@@ -58,7 +58,9 @@ import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.ProbeResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -101,7 +103,7 @@ public final class BrokerNode implements AutoCloseable {
     private final Executor votersWriter;
     private final ClusterMember member;
     private final BrokerSession session;
-    private final Compactor compactor;
+    private final List<Compactor> compactors;
     private final RemoteStorage remote;
     private final RemoteStorageServiceApi storageService;
     private final ControllerNode controller;
@@ -152,7 +154,7 @@ public final class BrokerNode implements AutoCloseable {
             node.kafka.openWhenUnfenced(node.systemThreads.workers("listeners", 1), fatal);
             node.member.start(announcer.roleKnown());
             if (node.config.storage().upkeep().cleaner().isEnabled()) {
-                node.compactor.start();
+                node.compactors.forEach(Compactor::start);
             }
 
             node.kafka.keepAnnounced(node.metadataLoop, node.member.peers());
@@ -192,7 +194,7 @@ public final class BrokerNode implements AutoCloseable {
         session = member.session();
         metadataLoop = member.loop();
         fetchLoops = systemThreads.loops("fetch", LOOPS, member.clocks());
-        compactor = compactor(fatal);
+        compactors = compactors(fatal);
         remote = new RemoteStorage(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
         BrokerReadiness readiness = member.readiness();
@@ -311,20 +313,15 @@ public final class BrokerNode implements AutoCloseable {
         return made;
     }
 
-    private Compactor compactor(Consumer<Throwable> fatal) {
+    private List<Compactor> compactors(Consumer<Throwable> fatal) {
         CleanerConfig cleaner = config.storage().upkeep().cleaner();
         Compactor.Settings settings = new Compactor.Settings(
                 cleaner.mapBytesMax(),
                 cleaner.bufferBytes(),
                 cleaner.bytesPerSecondMax(),
                 cleaner.backoff().toMillis());
-        return new Compactor(
-                member.registry(),
-                settings,
-                member.clocks(),
-                member.clocks()::isSound,
-                new Compactor.Figures(metrics),
-                fatal);
+        return Compactor.forEach(
+                member.hosts().replicasByDirectory(), settings, member.clocks(), new Compactor.Figures(metrics), fatal);
     }
 
     private ControllerNode controllerNode(Consumer<Throwable> fatal) {
@@ -359,24 +356,34 @@ public final class BrokerNode implements AutoCloseable {
                 fatal);
     }
 
-    /** On a thread of its own, as a disk that hangs must not hold up more than its reserve. */
+    /** Each on a thread of its own, as a disk that hangs must not hold up more than its reserve. */
     private void keepReserves(List<DiskReserve> reserves) {
-        Executor reserveThread = systemThreads.workers("reserve", 1);
-        metadataLoop.scheduleEvery(RESERVE_LOOK_MS, () -> reserveThread.execute(() -> look(reserves)));
+        Map<DiskReserve, Long> lackingBytes = new HashMap<>();
+        reserves.forEach(reserve -> lookLater(reserve, systemThreads.workers("reserve", 1), lackingBytes));
     }
 
-    private void look(List<DiskReserve> reserves) {
-        long lackingBytes = 0;
-        for (DiskReserve reserve : reserves) {
-            try {
-                lackingBytes += reserve.look();
-            } catch (IOException unknown) {
-                // Whether the disk is still good is found out by what has to be written to it.
-                LOG.debug("cannot check the reserve of a disk: {}", unknown.toString());
-            }
+    private void lookLater(DiskReserve reserve, Executor thread, Map<DiskReserve, Long> lackingBytes) {
+        metadataLoop.schedule(
+                RESERVE_LOOK_MS,
+                () -> thread.execute(() -> {
+                    long lacking = look(reserve);
+                    metadataLoop.execute(() -> {
+                        lackingBytes.put(reserve, lacking);
+                        // Which of them share a disk is not asked: at worst records are refused a little early.
+                        member.hosts().withhold(lackingBytes.values().stream().reduce(0L, Long::sum));
+                        lookLater(reserve, thread, lackingBytes);
+                    });
+                }));
+    }
+
+    private static long look(DiskReserve reserve) {
+        try {
+            return reserve.look();
+        } catch (IOException unknown) {
+            // Whether the disk is still good is found out by what has to be written to it.
+            LOG.debug("cannot check the reserve of a disk: {}", unknown.toString());
+            return 0;
         }
-        // Which of them share a disk is not asked: at worst records are refused a little early.
-        member.hosts().withhold(lackingBytes);
     }
 
     private String note() {
@@ -413,7 +420,7 @@ public final class BrokerNode implements AutoCloseable {
         await("hand-over of the controller", HAND_OVER_MS_MAX + 1_000, controller.handOver(HAND_OVER_MS_MAX));
 
         kafka.stopAccepting();
-        compactor.close();
+        compactors.forEach(Compactor::close);
         await("clean stop of the logs", STOP_MS_MAX, member.stopCleanly());
         abandon();
         LOG.info("broker {} has stopped", config.brokerId());
@@ -438,7 +445,7 @@ public final class BrokerNode implements AutoCloseable {
         member.moves().close();
         member.links().close();
         session.close();
-        compactor.close();
+        compactors.forEach(Compactor::close);
         kafka.close();
         console.close();
         schemas.close();

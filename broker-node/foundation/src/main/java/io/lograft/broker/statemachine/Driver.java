@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Delivers events to a state machine one at a time, and has each event's effects executed in order before the next. An
@@ -28,12 +29,24 @@ public final class Driver<E, F> {
         }
     }
 
+    /** Executes the effects that would block the loop on another thread. The machine gets no event meanwhile. */
+    public interface Offloader<E, F> {
+        boolean blocks(F effect);
+
+        /** Runs the execution elsewhere, and later gives its result to {@code then} on the loop. */
+        void offload(Supplier<E> execution, Consumer<E> then);
+    }
+
     private final StateMachine<E, F> machine;
     private final Shell<E, F> shell;
     private final LongSupplier nowMs;
     private final Interceptor<E, F> interceptor;
     private final List<F> effects = new ArrayList<>();
     private final Deque<E> waiting = new ArrayDeque<>(2);
+    /** Null if no effect blocks. */
+    private Offloader<E, F> offloader;
+
+    private boolean isOffloading;
     private boolean isBusy;
     private boolean isStopped;
 
@@ -44,33 +57,71 @@ public final class Driver<E, F> {
         this.interceptor = interceptor;
     }
 
+    /** To be called before the first event. */
+    public void offloadBy(Offloader<E, F> chosen) {
+        offloader = chosen;
+    }
+
     /** Delivers the event now, or after the one whose effects are being executed. */
     public void on(E event) {
-        if (isBusy) {
+        if (isBusy || isOffloading) {
             waiting.addLast(event);
             return;
         }
         isBusy = true;
         try {
-            for (E next = event; next != null && !isStopped; next = waiting.poll()) {
-                step(next);
-            }
+            step(event);
+            deliverWaiting();
         } finally {
             isBusy = false;
         }
     }
 
+    private void deliverWaiting() {
+        while (!isOffloading && !waiting.isEmpty()) {
+            step(waiting.remove());
+        }
+    }
+
     private void step(E event) {
-        effects.clear();
-        machine.on(interceptor.deliver(event), nowMs.getAsLong(), effects);
-        for (int i = 0; i < effects.size() && !isStopped; i++) {
-            E failure = interceptor.execute(effects.get(i), shell);
+        if (!isStopped) {
+            effects.clear();
+            machine.on(interceptor.deliver(event), nowMs.getAsLong(), effects);
+            executeFrom(0);
+        }
+    }
+
+    private void executeFrom(int first) {
+        for (int i = first; i < effects.size() && !isStopped; i++) {
+            F effect = effects.get(i);
+            if (offloader != null && offloader.blocks(effect)) {
+                int next = i + 1;
+                isOffloading = true;
+                offloader.offload(() -> interceptor.execute(effect, shell), failure -> resume(next, failure));
+                return;
+            }
+            E failure = interceptor.execute(effect, shell);
             if (failure != null) {
                 waiting.addFirst(failure);
                 return;
             }
         }
         interceptor.settled();
+    }
+
+    private void resume(int next, E failure) {
+        isOffloading = false;
+        isBusy = true;
+        try {
+            if (failure == null) {
+                executeFrom(next);
+            } else {
+                waiting.addFirst(failure);
+            }
+            deliverWaiting();
+        } finally {
+            isBusy = false;
+        }
     }
 
     /** No further event is delivered and no further effect executed, even of the present event. */

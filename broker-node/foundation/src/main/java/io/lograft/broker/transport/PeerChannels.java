@@ -18,6 +18,8 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     private final Dialer dialer;
     private final Function<BrokerId, Optional<InetSocketAddress>> addresses;
     private final Map<BrokerId, Peer> peers = new HashMap<>();
+    /** Null until they are needed. */
+    private PeerChannels copies;
 
     /**
      * Opens nothing yet.
@@ -32,6 +34,14 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     /** Channels to the same brokers that share no connection with these. The caller closes them. */
     public PeerChannels separate() {
         return new PeerChannels(dialer, addresses);
+    }
+
+    /** Channels for copies of old records, which would delay all else on a shared connection. They close with these. */
+    public synchronized PeerChannels forCopies() {
+        if (copies == null) {
+            copies = new PeerChannels(dialer, addresses);
+        }
+        return copies;
     }
 
     @Override
@@ -56,5 +66,8 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     public synchronized void close() {
         peers.values().forEach(peer -> peer.channel().shutdownNow());
         peers.clear();
+        if (copies != null) {
+            copies.close();
+        }
     }
 }

@@ -83,6 +83,10 @@ final class CompactionLedger {
         return markersGoneBelow;
     }
 
+    boolean isUnsettled() {
+        return isUnsettled;
+    }
+
     /** To be called before other segments come or go: until then a recovery may still put a compacted one in place. */
     void settle() throws IOException {
         if (isUnsettled) {

@@ -123,7 +123,7 @@ final class LogAppender {
     }
 
     /** True where the log is empty and starts within the first batch: some of its records were deleted. */
-    private boolean startsWithinFirst(ByteBuffer batches) {
+    boolean startsWithinFirst(ByteBuffer batches) {
         LogView log = contents.view();
         return log.sizeBytes() == 0
                 && log.logStartOffset() == log.logEndOffset()

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -61,6 +62,10 @@ final class LogReader {
         }
         boolean isTooLarge = fromMemory.sizeBytes() > Math.max(limit.bytesMax(), limit.firstBatchBytesMax());
         return isTooLarge ? new LogRead.Batches(List.of(), offset, 0) : fromMemory;
+    }
+
+    static Optional<LogRead.Batches> readFromMemory(LogView view, long offset, int maxBytes) {
+        return Optional.ofNullable(readTail(view.tail(), offset, maxBytes, view.logEndOffset()));
     }
 
     /** Null if the offset is not in memory. */

@@ -112,6 +112,10 @@ final class LogStart {
         recorded = Math.min(recorded, point);
     }
 
+    boolean blocksToCheckpoint(long startOffset) {
+        return startOffset > recorded && (hasTruncationPoint || isDeletionUnsynced);
+    }
+
     /** A checkpoint was written durably since the last truncation, with this log start. */
     void checkpointed(long startOffset) throws IOException {
         if (hasTruncationPoint) {

@@ -52,15 +52,28 @@ final class LogUpkeep {
         if (dropBelowStart() || hasExpired) {
             contents.publish();
         }
-        boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
-        boolean rolls =
-                isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
+        boolean rolls = isRollDue(nowMs);
         if (rolls) {
             contents.roll();
             dropBelowStart();
             contents.publish();
         }
         return rolls;
+    }
+
+    private boolean isRollDue(long nowMs) {
+        boolean isSpent = !contents.active().isEmpty() && contents.active().nextOffset() <= start.offset();
+        return isSpent || contents.active().isOlderThan(contents.config().rollAgeMs(), nowMs);
+    }
+
+    boolean blocksToTick(long nowMs) {
+        return blocksToStartAt(start.offset()) || isRollDue(nowMs);
+    }
+
+    boolean blocksToStartAt(long offset) {
+        List<Segment> segments = contents.segments();
+        return compactions.isUnsettled()
+                || (segments.size() > 1 && segments.get(1).baseOffset() <= offset);
     }
 
     private boolean dropBelowStart() throws IOException {

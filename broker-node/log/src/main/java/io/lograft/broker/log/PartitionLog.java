@@ -31,7 +31,8 @@ import java.util.function.LongSupplier;
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
  * LogReader}, {@link LogTruncation}, {@link LogUpkeep} and {@link FlushLedger}.
  *
- * <p>Owned by the partition loop: every change runs there. Methods marked "any thread" read from an immutable view;
+ * <p>Owned by the partition loop: every change runs there, or on a thread that it has lent the log to.
+ * Methods marked "any thread" read from an immutable view;
  * reading threads must not be interrupted, which would close the file. An {@link IOException} other than a full disk
  * means that the log directory has failed.
  */
@@ -106,6 +107,11 @@ public final class PartitionLog {
      */
     public AppendResult appendAsFollower(ByteBuffer batches, long nowMs) throws IOException {
         return appender.appendAsFollower(batches, nowMs);
+    }
+
+    /** True if the log is empty and starts within the first of these batches. Appending them then takes a few fsyncs. */
+    public boolean startsWithinFirst(ByteBuffer batches) {
+        return appender.startsWithinFirst(batches);
     }
 
     /** Whether batches from the leader stay in memory and in the page cache, as consumers read them here. */
@@ -201,6 +207,19 @@ public final class PartitionLog {
             long end = read instanceof LogRead.Batches batches ? batches.nextOffset() : offset;
             return new CommittedRead(read, view.aborted(offset, end));
         });
+    }
+
+    /** Any thread. Reads towards the log end; empty if that would need the disk. */
+    public Optional<LogRead.Batches> readFromMemory(long offset, int maxBytes) {
+        return LogReader.readFromMemory(contents.view(), offset, maxBytes);
+    }
+
+    /** Any thread. True if the offset is in this log, but not in memory. */
+    public boolean isOnlyOnDisk(long offset) {
+        LogView view = contents.view();
+        return offset >= view.logStartOffset()
+                && offset < view.logEndOffset()
+                && view.tail().find(offset) < 0;
     }
 
     /** Any thread. The first record below the end given with this timestamp or a later one. */
@@ -310,6 +329,21 @@ public final class PartitionLog {
         contents.producers().expireSurplus(nowMs);
     }
 
+    /** True if {@link #tick} may wait for the disk now. */
+    public boolean blocksToTick(long nowMs) {
+        return !truncation.isUnfinished() && upkeep.blocksToTick(nowMs);
+    }
+
+    /** True if {@link #advanceLogStart} may wait for the disk. */
+    public boolean blocksToStartAt(long offset) {
+        return upkeep.blocksToStartAt(offset);
+    }
+
+    /** True if {@link #recorded} may need an fsync. */
+    public boolean blocksToRecord(long startOffset) {
+        return contents.start().blocksToCheckpoint(startOffset);
+    }
+
     /** The segments, the oldest first and the one that is written to last. */
     public List<RetainedSegment> retained() {
         return contents.segments().stream().map(Segment::retained).toList();
@@ -344,8 +378,8 @@ public final class PartitionLog {
     /**
      * Puts a compacted segment in the place of those it was made from, durably; false if one of them has left.
      *
-     * <p>Blocks the loop for a few fsyncs. Once the first rename is durable a recovery finishes the swap, so a
-     * truncation or retention between the check and the renames could see its records come back. Both run on the loop,
+     * <p>Blocks for a few fsyncs. Once the first rename is durable a recovery finishes the swap, so a
+     * truncation or retention between the check and the renames could see its records come back. The log has one owner,
      * which keeps them out without a lock. The compactor's thread has forced the records already: only the directory
      * and small side files are left.
      */
@@ -354,7 +388,7 @@ public final class PartitionLog {
     }
 
     /**
-     * Records how far a finished compaction got. Blocks the loop for a few fsyncs: truncations write the same
+     * Records how far a finished compaction got. Blocks for a few fsyncs: truncations write the same
      * checkpoint, and a late write from another thread would mark the records that replace the truncated ones as
      * compacted.
      */

@@ -181,7 +181,7 @@ public final class TieredBroker implements Clock {
         Leaderships leaderships =
                 id -> new Leaderships.Absence(ErrorCode.NOT_LEADER, "elsewhere", Optional.of(SELF.id()), leaderEpoch());
         LeadershipBarrier barrier = () -> CompletableFuture.completedFuture(null);
-        offsets = new LeaderOffsets(registry, leaderships, barrier, loop, reads.times());
+        offsets = new LeaderOffsets(registry, leaderships, barrier, partition -> loop, reads.times());
         reader = new PartitionReader(registry, leaderships, new ReadJudge(leaderships, barrier), offsets, reads);
         openDisk();
         apply(List.of(

@@ -4,6 +4,7 @@ import io.lograft.broker.cluster.LostReplicas;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.image.ClusterImage;
@@ -78,6 +79,11 @@ public final class DirectoryHosts {
 
     Set<DirectoryId> failed() {
         return storages.failed();
+    }
+
+    /** The running replicas of each directory, as views that stay current. */
+    public List<Collection<PartitionRuntime>> replicasByDirectory() {
+        return hosts.values().stream().map(host -> host.replicas().replicas()).toList();
     }
 
     /** The directories that refuse records as their disks are full. */

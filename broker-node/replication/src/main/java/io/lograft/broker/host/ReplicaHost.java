@@ -258,7 +258,7 @@ public final class ReplicaHost {
     }
 
     private CompletableFuture<Void> discard(PartitionRuntime runtime) {
-        return takeOut(runtime).thenRun(runtime.log()::abandon);
+        return takeOut(runtime).thenRunAsync(runtime.log()::abandon, storage);
     }
 
     private CompletableFuture<Void> takeOut(PartitionRuntime runtime) {

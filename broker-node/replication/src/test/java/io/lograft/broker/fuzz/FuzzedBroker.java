@@ -17,6 +17,7 @@ import io.lograft.broker.replica.StreamKind;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -104,7 +105,7 @@ public final class FuzzedBroker implements AutoCloseable {
                         new LeaderConnections(loop(), NOBODY, registry, ReplicateRequest.Hello::getDefaultInstance),
                         // A replica that stops for good is a promised outcome.
                         new UnansweredProposals(reason -> {}),
-                        Runnable::run,
+                        DiskThreads.sharing(Runnable::run),
                         // Nothing that comes by the network is a fault of the disk.
                         new CollectedFailures(this::diskFailed),
                         new DiskBudget(),

@@ -109,7 +109,7 @@ final class DiskTroubleTest {
         assertThat(runtime(1).log().flushedOffset()).isEqualTo(2);
     }
 
-    private static ReplicaSpec withLog(ReplicaSpec spec, LogConfig log) {
+    static ReplicaSpec withLog(ReplicaSpec spec, LogConfig log) {
         return new ReplicaSpec(spec.id(), spec.name(), log, spec.produce(), spec.configuration());
     }
 
@@ -174,7 +174,7 @@ final class DiskTroubleTest {
         assertThat(broker.requests).isEqualTo(failures);
     }
 
-    private static ReplicaSpec ledBy(BrokerId leader, int epoch) {
+    static ReplicaSpec ledBy(BrokerId leader, int epoch) {
         ReplicaSpec first = spec(0, FlushMode.COMMIT);
         List<Member> members = List.of(
                 new Member(SELF, HostFixture.BROKER_EPOCH, true, false, true),
@@ -224,7 +224,7 @@ final class DiskTroubleTest {
         return outcomes;
     }
 
-    private static ByteBuffer batch(int valueBytes) {
+    static ByteBuffer batch(int valueBytes) {
         BatchBuilder builder = new BatchBuilder(1 << 20);
         builder.append(1, null, new byte[valueBytes]);
         return ByteBuffer.wrap(builder.build(BatchOptions.plain(Compression.NONE)));

@@ -14,7 +14,9 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
+import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -74,6 +76,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     boolean allowsJournal = true;
     EventLoop metadataLoop;
     PartitionRegistry registry;
+    ReplicationServer followers;
     DirectoryHosts hosts;
     HostedReplicas replicas;
     private SimWorld world;
@@ -152,6 +155,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         metadataLoop = loop;
         LogStorages storages = LogStorages.open(SELF, List.of(first, second));
         registry = new PartitionRegistry();
+        followers = new ReplicationServer(() -> "cluster", registry);
         hosts = new DirectoryHosts(loop, storages, fatal::add);
         replicas = new HostedReplicas(this, loop, hosts, name -> Interceptor.none());
         ReplicaHost.Setup setup = new ReplicaHost.Setup(
@@ -162,17 +166,18 @@ final class HostFixture implements ControllerLink, ClusterProposals {
         for (LogStorage storage : storages.opened()) {
 
             Ports ports = new Ports(
-                    new ReplicationServer(() -> "cluster", registry),
+                    followers,
                     new LeaderConnections(
                             loop,
                             new PeerChannels(null, peer -> Optional.empty()),
                             registry,
                             ReplicateRequest.Hello::getDefaultInstance),
                     this,
-                    threads.workers("flush", 2),
+                    DiskThreads.start(threads, 2),
                     replicas.failuresOf(storage.directoryId()),
                     new DiskBudget(),
-                    BrokerMetrics.NONE);
+                    BrokerMetrics.NONE,
+                    new CoordinatorPort());
             hosts.add(new DirectoryHosts.Host(
                     storage, new ReplicaHost(storage.directory(), setup, registry, ports), ports.diskBudget()));
         }

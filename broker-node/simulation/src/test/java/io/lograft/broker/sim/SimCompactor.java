@@ -75,11 +75,11 @@ final class SimCompactor {
             step(this::plan, () -> step(this::rewrite, () -> step(this::record, SimCompactor.this::begin)));
         }
 
-        /** Runs a step on the partition's loop. The next step follows a little later if it returns true. */
+        /** Runs a step as the log's owner. The next step follows a little later if it returns true. */
         private void step(ReplicaStorage.LogWork<Boolean> work, Runnable next) {
             partition
                     .storage()
-                    .withLog(work)
+                    .withLogOnDisk(work)
                     .whenComplete((continues, failure) -> world.after(
                             world.between(0, 150), Boolean.TRUE.equals(continues) ? next : SimCompactor.this::begin));
         }
@@ -114,7 +114,7 @@ final class SimCompactor {
                 return false;
             } catch (IOException failed) {
                 if (failedSwap != null) {
-                    // In a broker the swap runs on the loop, which reports its failure.
+                    // In a broker the replica reports the failure of a swap.
                     throw failedSwap;
                 }
                 partition.readFailed(failed);

@@ -169,14 +169,15 @@ public final class SimProcess implements SimThreads.Processor {
     public boolean isHeld(String thread) {
         return isPaused()
                 || (machine.areWritesStuck() && thread.startsWith("partition"))
-                || (machine.isDiskStuck() && (thread.equals("flush") || thread.equals("storage")));
+                || (machine.isDiskStuck()
+                        && (thread.equals("flush") || thread.equals("storage") || thread.equals("log-change")));
     }
 
     @Override
     public long delayMs(String thread) {
         return switch (thread) {
             case "flush" -> machine.fsyncMs();
-            case "storage" -> world.between(0, 8);
+            case "storage", "log-change", "replica-read" -> world.between(0, 8);
             case "recovery", "purge", "move" -> world.between(0, 100);
             default -> world.chance(0.2) ? world.between(0, 3) : 0;
         };

@@ -27,6 +27,7 @@ import io.lograft.broker.replica.ReplicaSettings;
 import io.lograft.broker.replica.runtime.ClusterProposals;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.JournalDriver;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.Ports;
@@ -46,7 +47,6 @@ import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.ReplicateRequest;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,10 +57,6 @@ import java.util.function.Function;
  * several threads.
  */
 public final class ClusterMember {
-    /**
-     * The file system commits its journal once for all fsyncs that wait, so many at a time cost hardly more than one.
-     */
-    private static final int FLUSH_THREADS = 64;
 
     /** The member's part of the broker's configuration. */
     public record Settings(
@@ -156,7 +152,6 @@ public final class ClusterMember {
     private void addDirectories(Environment environment, EventLoopGroup loops, Interceptors interceptors) {
         ThreadSource threads = environment.threads();
 
-        Executor flushThreads = threads.workers("flush", FLUSH_THREADS);
         ClusterProposals proposals = new MetadataProposals(settings.session().broker(), session);
         ReplicaHost.Settings ofHosts = new ReplicaHost.Settings(
                 settings.replica(),
@@ -171,7 +166,7 @@ public final class ClusterMember {
                     followers,
                     leaders,
                     proposals,
-                    flushThreads,
+                    DiskThreads.start(threads, environment.storages().opened().size()),
                     replicas.failuresOf(storage.directoryId()),
                     diskBudget,
                     environment.metrics(),

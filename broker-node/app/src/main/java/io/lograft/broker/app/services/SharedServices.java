@@ -65,7 +65,11 @@ public record SharedServices(
         LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
         NodeState state = NodeState.of(parts.config(), session);
         LeaderOffsets offsets = new LeaderOffsets(
-                parts.registry(), parts.facts(), barrier, threads.fetch().loopFor(0), remote.times());
+                parts.registry(),
+                parts.facts(),
+                barrier,
+                partition -> partition.diskThreads().searches(),
+                remote.times());
         ProducerIds producerIds = new BlockProducerIds(state.self(), session)::next;
         CoordinatorTopic offsetsTopic = offsetsTopic(parts);
         TransactionCoordinators transactions = TransactionCoordinators.attach(

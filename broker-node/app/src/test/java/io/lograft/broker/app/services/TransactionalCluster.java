@@ -34,6 +34,7 @@ import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.CollectedFailures;
 import io.lograft.broker.replica.runtime.CoordinatorPort;
 import io.lograft.broker.replica.runtime.DiskBudget;
+import io.lograft.broker.replica.runtime.DiskThreads;
 import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.Ports;
@@ -172,7 +173,7 @@ final class TransactionalCluster implements Clock {
                 new UnansweredProposals(reason -> {
                     throw new AssertionError(reason);
                 }),
-                Runnable::run,
+                DiskThreads.sharing(Runnable::run),
                 new CollectedFailures(failure -> {
                     throw new AssertionError(failure);
                 }),

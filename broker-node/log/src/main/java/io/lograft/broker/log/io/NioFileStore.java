@@ -90,7 +90,7 @@ public final class NioFileStore implements FileStore {
         } finally {
             lock.unlock();
         }
-        openFiles.closeSurplus();
+        openFiles.closeSurplus(this);
         return file;
     }
 

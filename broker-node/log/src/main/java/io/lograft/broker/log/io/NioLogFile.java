@@ -36,7 +36,7 @@ final class NioLogFile implements LogFile {
     private IOException failure;
 
     /** Null if nothing has changed since the last fsync began. */
-    private UnforcedRun run;
+    private volatile UnforcedRun run;
 
     /** Counts the runs that have yet to be read back, also while their fsync is under way. */
     private int doubtedRuns;
@@ -98,7 +98,7 @@ final class NioLogFile implements LogFile {
         } finally {
             open.release();
             if (!isOpen) {
-                store.openFiles().closeSurplus();
+                store.openFiles().closeSurplus(store);
             }
         }
     }
@@ -124,6 +124,16 @@ final class NioLogFile implements LogFile {
             store.openFiles().add(open);
         }
         return open;
+    }
+
+    boolean isOf(NioFileStore other) {
+        return store == other;
+    }
+
+    /** Takes no lock, so the answer may be out of date. */
+    boolean mayNeedForceToClose() {
+        UnforcedRun unforced = run;
+        return unforced != null && !unforced.isComplete();
     }
 
     /** Closes a handle that has been taken from this file as it was not used for long. */

@@ -3,6 +3,7 @@ package io.lograft.broker.log.io;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.function.Predicate;
 
 /**
  * Keeps the number of open files within a limit, however many logs there are: a file that was not used for long is
@@ -59,7 +60,7 @@ public final class OpenFiles {
             try {
                 return opening.open();
             } catch (IOException failed) {
-                FileHandle retired = DiskFault.isLackOfDescriptors(failed) ? retireAbove(0) : null;
+                FileHandle retired = DiskFault.isLackOfDescriptors(failed) ? retireAbove(0, file -> true) : null;
                 if (retired == null) {
                     throw failed;
                 }
@@ -68,20 +69,26 @@ public final class OpenFiles {
         }
     }
 
-    /** Closes the least recently used handles above the limit. Not to be called with a file's monitor held. */
-    void closeSurplus() {
-        for (FileHandle retired = retireAbove(filesMax); retired != null; retired = retireAbove(filesMax)) {
+    /**
+     * Closes the least recently used handles above the limit. It spares those that another store's disk would have to
+     * force, as that disk may hang. Not to be called with a file's monitor held.
+     */
+    void closeSurplus(NioFileStore caller) {
+        Predicate<NioLogFile> mayClose = file -> file.isOf(caller) || !file.mayNeedForceToClose();
+        for (FileHandle retired = retireAbove(filesMax, mayClose);
+                retired != null;
+                retired = retireAbove(filesMax, mayClose)) {
             retired.file().closeRetired(retired);
         }
     }
 
-    private synchronized FileHandle retireAbove(int count) {
+    private synchronized FileHandle retireAbove(int count, Predicate<NioLogFile> mayClose) {
         boolean isSurplus = handles.size() + kept.size() > count;
         for (int looks = isSurplus ? 2 * handles.size() : 0; looks > 0; looks--) {
             Iterator<FileHandle> first = handles.iterator();
             FileHandle handle = first.next();
             first.remove();
-            if (!handle.takeRecent() && handle.retireIfIdle()) {
+            if (!handle.takeRecent() && mayClose.test(handle.file()) && handle.retireIfIdle()) {
                 return handle;
             }
             handles.add(handle);

@@ -133,6 +133,23 @@ final class OpenFilesTest extends FileStoreContract {
     }
 
     @Test
+    void aStoreDoesNotWaitForTheFsyncOfAnotherDisk() throws IOException {
+        FailingChannel counting = new FailingChannel(
+                FileChannel.open(root.resolve("a"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+        try (NioLogFile file = new NioLogFile(new NioFileStore(root, openFiles), "a", true)) {
+            file.opened(counting);
+            file.write(0, ByteBuffer.allocate(100_000));
+
+            try (LogFile other = store().open("b", OpenMode.REPLACE)) {
+                other.write(0, number(2));
+
+                assertThat(counting.forces()).isZero();
+                assertThat(openFiles.count()).isOne();
+            }
+        }
+    }
+
+    @Test
     void smallAppendsCostNoFsyncWhenTheirFileIsClosedAside() throws IOException {
         NioFileStore store = new NioFileStore(root, openFiles);
         FailingChannel counting = new FailingChannel(

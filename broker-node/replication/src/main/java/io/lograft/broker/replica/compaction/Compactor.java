@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.compaction;
 
 import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ClockAgreement;
 import io.lograft.broker.concurrent.Workers;
 import io.lograft.broker.log.Compaction;
 import io.lograft.broker.log.compact.CompactionPolicy;
@@ -9,7 +10,6 @@ import io.lograft.broker.log.compact.Throttle;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
-import io.lograft.broker.replica.runtime.PartitionRegistry;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.model.Backoff;
 import io.lograft.model.PartitionId;
@@ -17,12 +17,14 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,11 +32,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the replicas of this broker, one at a time, on a thread of its own: of those that are due the one with the
+ * Compacts the replicas of a log directory, one at a time, on a thread of its own: of those that are due the one with the
  * greatest part of dirty bytes first. The logs belong to the partitions' loops, which plan each compaction and put its
  * segments in place. A replica whose compaction fails is set aside for a while, and the others go on.
  *
@@ -42,6 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Compactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+    private static final long MAP_BYTES_MIN = 1_024;
     private static final long LOOP_LOOK_MS = 200;
     private static final long ROOM_WAIT_MS = 5_000;
     private static final long SET_ASIDE_MS_MAX = 3_600_000;
@@ -67,7 +73,7 @@ public final class Compactor implements AutoCloseable {
     /** A replica with the plan of its compaction. */
     private record Candidate(PartitionRuntime partition, CompactionPolicy.Plan plan) {}
 
-    private final PartitionRegistry registry;
+    private final Collection<PartitionRuntime> replicas;
     private final Settings settings;
     private final Clock clock;
     private final BooleanSupplier isClockSound;
@@ -78,20 +84,38 @@ public final class Compactor implements AutoCloseable {
     private final SecureRandom random = new SecureRandom();
     private final Map<PartitionId, SetAside> setAside = new HashMap<>();
 
-    public Compactor(
-            PartitionRegistry registry,
+    /** One compactor for each directory, so that a hung disk stops no other. They share the memory for keys, and the rate. */
+    public static List<Compactor> forEach(
+            List<Collection<PartitionRuntime>> directories,
             Settings settings,
-            Clock clock,
-            BooleanSupplier isClockSound,
+            ClockAgreement clocks,
             Figures figures,
             Consumer<Throwable> fatal) {
-        this.registry = registry;
+        Settings share = new Settings(
+                Math.max(MAP_BYTES_MIN, settings.mapBytesMax() / directories.size()),
+                settings.bufferBytes(),
+                settings.bytesPerSecondMax(),
+                settings.backoffMs());
+        Throttle throttle = new Throttle(settings.bytesPerSecondMax());
+        return directories.stream()
+                .map(replicas -> new Compactor(replicas, share, throttle, clocks, figures, fatal))
+                .toList();
+    }
+
+    private Compactor(
+            Collection<PartitionRuntime> replicas,
+            Settings settings,
+            Throttle throttle,
+            ClockAgreement clock,
+            Figures figures,
+            Consumer<Throwable> fatal) {
+        this.replicas = replicas;
         this.settings = settings;
         this.clock = clock;
-        this.isClockSound = isClockSound;
+        this.isClockSound = clock::isSound;
         this.figures = figures;
         this.thread = new Workers("compact", 1, fatal);
-        this.throttle = new Throttle(settings.bytesPerSecondMax());
+        this.throttle = throttle;
     }
 
     public void start() {
@@ -138,7 +162,7 @@ public final class Compactor implements AutoCloseable {
                 most = candidate;
             }
         }
-        figures.looked(ratioMax, lagMax, setAside.size());
+        figures.looks.put(this, new Figures.Look(ratioMax, lagMax, setAside.size()));
         if (most == null) {
             return false;
         }
@@ -149,7 +173,7 @@ public final class Compactor implements AutoCloseable {
     private List<Candidate> candidates() throws InterruptedException {
         Map<PartitionRuntime, CompletableFuture<Optional<CompactionPolicy.Plan>>> asked = new LinkedHashMap<>();
         long agesAtMs = agesAtMs(clock.wallMs(), isClockSound.getAsBoolean());
-        for (PartitionRuntime partition : registry.all()) {
+        for (PartitionRuntime partition : replicas) {
             asked.put(
                     partition,
                     partition.storage().withLog((log, highWatermark) -> log.compactionPlan(highWatermark, agesAtMs)));
@@ -165,7 +189,8 @@ public final class Compactor implements AutoCloseable {
                 LOG.debug("{}: {}", entry.getKey().name(), failed.toString());
             }
         }
-        setAside.keySet().removeIf(id -> registry.find(id).isEmpty());
+        setAside.keySet()
+                .retainAll(asked.keySet().stream().map(PartitionRuntime::id).collect(Collectors.toSet()));
         return candidates;
     }
 
@@ -244,7 +269,7 @@ public final class Compactor implements AutoCloseable {
         if (!result.isDone()) {
             return -1;
         }
-        boolean isNoted = answered(partition.storage().withLog((log, highWatermark) -> {
+        boolean isNoted = answered(partition.storage().withLogOnDisk((log, highWatermark) -> {
                     log.compacted(result);
                     return true;
                 }))
@@ -273,7 +298,10 @@ public final class Compactor implements AutoCloseable {
         return new Compaction.Host() {
             @Override
             public boolean moved(long bytes) {
-                long pauseNs = throttle.moved(bytes, System.nanoTime());
+                long pauseNs;
+                synchronized (throttle) {
+                    pauseNs = throttle.moved(bytes, System.nanoTime());
+                }
                 try {
                     return !isStopped(pauseNs) && !partition.isStopped();
                 } catch (InterruptedException e) {
@@ -297,7 +325,7 @@ public final class Compactor implements AutoCloseable {
                 try {
                     return answered(partition
                                     .storage()
-                                    .withLog((log, highWatermark) ->
+                                    .withLogOnDisk((log, highWatermark) ->
                                             !partition.storage().areFilesHeld()
                                                     && log.replace(replacement, clock.wallMs())))
                             .orElse(false);
@@ -338,7 +366,7 @@ public final class Compactor implements AutoCloseable {
         partition.readFailed(failure);
     }
 
-    /** Counts this broker's compactions, for metrics. Written by the compactor's thread, read by any. */
+    /** Counts this broker's compactions, for metrics. Written by the compactors' threads, read by any. */
     public static final class Figures {
         private static final double MS_PER_SECOND = 1000;
 
@@ -349,15 +377,20 @@ public final class Compactor implements AutoCloseable {
         private final AtomicLong recordsRead = new AtomicLong();
         private final AtomicLong recordsKept = new AtomicLong();
         private final AtomicLong lastRunMs = new AtomicLong();
-        private volatile double dirtyRatioMax;
-        private volatile long lagMsMax;
-        private volatile int setAside;
+        private final Map<Compactor, Look> looks = new ConcurrentHashMap<>();
+
+        /** What a compactor has last found in its directory. */
+        private record Look(double dirtyRatioMax, long lagMsMax, int setAside) {}
 
         /** Registers them. */
         public Figures(BrokerMetrics metrics) {
-            metrics.register(Metric.COMPACTION_DIRTY_RATIO, () -> dirtyRatioMax);
-            metrics.register(Metric.COMPACTION_LAG, () -> lagMsMax / MS_PER_SECOND);
-            metrics.register(Metric.COMPACTION_SET_ASIDE, () -> setAside);
+            metrics.register(
+                    Metric.COMPACTION_DIRTY_RATIO,
+                    () -> each(Look::dirtyRatioMax).max().orElse(0));
+            metrics.register(
+                    Metric.COMPACTION_LAG, () -> each(Look::lagMsMax).max().orElse(0) / MS_PER_SECOND);
+            metrics.register(
+                    Metric.COMPACTION_SET_ASIDE, () -> each(Look::setAside).sum());
             metrics.register(Metric.COMPACTION_LAST_RUN, () -> lastRunMs.get() / MS_PER_SECOND);
             metrics.register(Metric.COMPACTION_RUNS, runs::get);
             metrics.register(Metric.COMPACTION_FAILURES, failures::get);
@@ -367,10 +400,8 @@ public final class Compactor implements AutoCloseable {
             metrics.register(Metric.COMPACTION_RECORDS_KEPT, recordsKept::get);
         }
 
-        void looked(double greatestDirtyRatio, long greatestLagMs, int partitionsSetAside) {
-            dirtyRatioMax = greatestDirtyRatio;
-            lagMsMax = greatestLagMs;
-            setAside = partitionsSetAside;
+        private DoubleStream each(ToDoubleFunction<Look> figure) {
+            return looks.values().stream().mapToDouble(figure);
         }
 
         void done(Compaction.Result result, long tookMs) {

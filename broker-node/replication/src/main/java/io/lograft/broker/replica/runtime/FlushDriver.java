@@ -47,7 +47,12 @@ final class FlushDriver {
     }
 
     EventLoop loop() {
-        return partition.loop();
+        return partition.turns().loop();
+    }
+
+    /** See {@link ReplicaLoop#runWithLog}. */
+    void runWithLog(Runnable task) {
+        partition.loop().runWithLog(task);
     }
 
     /** The mode that the replica acts on, which its log records a little later. */

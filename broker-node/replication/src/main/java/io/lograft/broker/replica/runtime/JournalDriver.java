@@ -79,7 +79,7 @@ public final class JournalDriver {
             }
             isWriting = true;
         }
-        ports.flushThreads().execute(this::writeBlock);
+        ports.threads().journal().execute(this::writeBlock);
     }
 
     private void writeBlock() {
@@ -95,7 +95,7 @@ public final class JournalDriver {
             handBack(rounds, round -> round.owner().failed(failed));
         }
         if (continues()) {
-            ports.flushThreads().execute(this::writeBlock);
+            ports.threads().journal().execute(this::writeBlock);
         }
     }
 
@@ -135,14 +135,15 @@ public final class JournalDriver {
             byLoop.computeIfAbsent(round.owner().loop(), loop -> new ArrayList<>())
                     .add(round);
         }
-        byLoop.forEach((loop, own) -> loop.execute(() -> own.forEach(onItsLoop)));
+        byLoop.forEach((loop, own) ->
+                loop.execute(() -> own.forEach(round -> round.owner().runWithLog(() -> onItsLoop.accept(round)))));
     }
 
     // ---- upkeep
 
     /** See {@link LogJournal#age}. */
     public void age() {
-        journal.ifPresent(aging -> ports.flushThreads().execute(() -> {
+        journal.ifPresent(aging -> ports.threads().journal().execute(() -> {
             try {
                 aging.age();
                 releaseIfDue();

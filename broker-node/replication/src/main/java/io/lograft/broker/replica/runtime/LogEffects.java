@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes a replica's effects on its log. Owned by: partition loop. */
+/** Executes a replica's effects on its log. Owned by: partition loop, but see {@link BlockingEffects}. */
 final class LogEffects {
     private static final Logger LOG = LoggerFactory.getLogger(LogEffects.class);
     /** A leader that is alive sends its records again, so an older refusal says nothing about the present. */

@@ -80,14 +80,16 @@ public final class PartitionRuntime {
         log.keepMarkersFrom(replica::leastSentOffset);
         produceCheck = new ProduceCheck(spec.produce());
         internalTopic = InternalTopic.of(spec.name().topic(), spec.isInternal());
-        context = new ReplicaContext(spec.id(), spec.name(), log, turns, ports, this::on);
+        ReplicaLoop loop = new ReplicaLoop(turns.loop(), ports.threads().changes(), this::touch);
+        context = new ReplicaContext(spec.id(), spec.name(), log, turns, loop, ports, this::on);
         driver = new Driver<>(replica::on, this::execute, turns.loop().clock()::nowMs, core.interceptor());
         broker = spec.configuration().self();
         followerReaders = new FollowerReaders(context);
         requests = new OpenRequests(context);
         flushes = new FlushDriver(context);
         logEffects = new LogEffects(context, internalTopic, requests, flushes, traffic);
-        peerEffects = new PeerEffects(context);
+        peerEffects = new PeerEffects(context, this::leadsIn);
+        driver.offloadBy(new BlockingEffects(log, loop));
         transactionEffects = new TransactionEffects(context, requests, this::deliver);
         remote = new RemotePart(context, replica, requests, flushes);
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
@@ -167,7 +169,7 @@ public final class PartitionRuntime {
 
     /** Has the watchers run although the view is the same. Any thread. */
     public void wakeWatchers() {
-        context.loop().execute(() -> watchers.forEach(Runnable::run));
+        loop().execute(() -> watchers.forEach(Runnable::run));
     }
 
     /** The replica's side of remote storage. Any thread. */
@@ -245,7 +247,7 @@ public final class PartitionRuntime {
     void deliver(ReplicaEvent event, Runnable afterwards) {
         context.loop().execute(() -> {
             on(event);
-            afterwards.run();
+            context.loop().runWithLog(afterwards);
         });
     }
 
@@ -292,11 +294,21 @@ public final class PartitionRuntime {
     // ---- a turn: all events of one batch of the loop
 
     private void on(ReplicaEvent event) {
+        touch();
+        driver.on(event);
+    }
+
+    private boolean leadsIn(int leaderEpoch) {
+        return !isStopped
+                && replica.isLeader()
+                && replica.configuration().orElseThrow().leaderEpoch() == leaderEpoch;
+    }
+
+    private void touch() {
         if (!isTouched) {
             isTouched = true;
             context.turns().touched(this);
         }
-        driver.on(event);
     }
 
     private ReplicaEvent execute(ReplicaEffect effect) {
@@ -340,8 +352,14 @@ public final class PartitionRuntime {
         if (isStopped) {
             return;
         }
-        on(ReplicaEvent.TurnEnded.INSTANCE);
+        if (!context.loop().isLogLent()) {
+            on(ReplicaEvent.TurnEnded.INSTANCE);
+        }
         isTouched = false;
+        if (context.loop().isLogLent()) {
+            // The turn ends when the log is back.
+            return;
+        }
         replica.configuration().ifPresent(known -> flushes.follow(known.flushMode()));
         flushes.startIfNeeded();
         publish();
@@ -408,13 +426,15 @@ public final class PartitionRuntime {
         remote.stop();
         watchers.forEach(Runnable::run);
         LOG.info("{} stopped here", name);
-        storage.stop(() -> idle.complete(null));
+        context.loop().runWithLog(() -> storage.stop(() -> idle.complete(null)));
     }
 
     /** Does the work on the log that depends on time alone, about once a second. Loop only. */
     public void tickLog() {
-        remote.tick();
-        storage.tick();
+        if (!context.loop().isLogLent()) {
+            remote.tick();
+            storage.tick();
+        }
     }
 
     /** A reader could not read; what a damaged log means for the replica is seen to. Any thread. */
@@ -439,6 +459,11 @@ public final class PartitionRuntime {
     }
 
     public EventLoop loop() {
-        return context.loop();
+        return context.turns().loop();
+    }
+
+    /** The threads that may wait for this replica's disk. Any thread. */
+    public DiskThreads diskThreads() {
+        return context.ports().threads();
     }
 }

@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Executes a replica's effects on the streams to its leader and its followers. Owned by: partition loop. */
 final class PeerEffects {
@@ -32,10 +34,13 @@ final class PeerEffects {
     private final PartitionLog log;
     private final Ports ports;
     private final PartitionMessages messages;
+    private final ColdReads coldReads;
     private final Map<BrokerId, CopyAllowance> allowances = new HashMap<>();
     private ReplicaSpec.Joining joining = ReplicaSpec.Joining.NONE;
 
-    PeerEffects(ReplicaContext partition) {
+    /** {@code leadsIn} tells whether the replica runs, and leads in an epoch. */
+    PeerEffects(ReplicaContext partition, IntPredicate leadsIn) {
+        this.coldReads = new ColdReads(partition, leadsIn);
         this.partition = partition;
         this.log = partition.log();
         this.ports = partition.ports();
@@ -55,8 +60,7 @@ final class PeerEffects {
                 onLeaderStream(follow.streamId()).ifPresent(stream -> stream.add(messages.encode(follow)));
             case ReplicaEffect.SendUnfollow unfollow ->
                 onLeaderStream(unfollow.streamId()).ifPresent(stream -> stream.add(messages.encode(unfollow)));
-            case ReplicaEffect.SendFollowing following ->
-                onFollowerStream(following.streamId()).ifPresent(stream -> accept(stream, following));
+            case ReplicaEffect.SendFollowing following -> accept(following);
             case ReplicaEffect.RefuseFollow refusal ->
                 onFollowerStream(refusal.streamId())
                         .ifPresent(stream ->
@@ -66,44 +70,51 @@ final class PeerEffects {
         }
     }
 
-    private void accept(FollowerStream stream, ReplicaEffect.SendFollowing following) {
-        try {
-            stream.add(messages.encode(following, producersFor(following)));
-        } catch (IOException failed) {
-            partition.storageFailed(failed);
+    /** A follower that starts over cannot learn the earlier producers from the batches that it will get. */
+    static boolean carriesProducers(ReplicaEffect.SendFollowing following) {
+        return following.startOver() && following.truncateTo() > 0;
+    }
+
+    private void accept(ReplicaEffect.SendFollowing following) {
+        if (carriesProducers(following)) {
+            ports.followers().stream(following.streamId()).ifPresent(stream -> acceptWithProducers(stream, following));
+        } else {
+            onFollowerStream(following.streamId())
+                    .ifPresent(stream -> stream.add(messages.encode(following, ByteString.EMPTY)));
         }
     }
 
-    /** A follower that starts over cannot learn these producers from the batches that it will get. */
-    private ByteString producersFor(ReplicaEffect.SendFollowing following) throws IOException {
-        return following.startOver() && following.truncateTo() > 0
-                ? ByteString.copyFrom(ProducerSnapshot.encode(
-                        ProducerStates.newest(log.producersBelow(following.truncateTo()), PRODUCER_ENTRIES_MAX)))
-                : ByteString.EMPTY;
+    /** Runs on a thread of the disk, see {@link BlockingEffects}. */
+    private void acceptWithProducers(FollowerStream stream, ReplicaEffect.SendFollowing following) {
+        try {
+            byte[] producers = ProducerSnapshot.encode(
+                    ProducerStates.newest(log.producersBelow(following.truncateTo()), PRODUCER_ENTRIES_MAX));
+            stream.add(messages.encode(following, ByteString.copyFrom(producers)));
+            stream.flush();
+        } catch (IOException failed) {
+            partition.loop().execute(() -> partition.storageFailed(failed));
+        }
     }
 
     private void push(ReplicaEffect.AppendTo append) {
-        Optional<FollowerStream> stream = onFollowerStream(append.streamId());
-        boolean isReady = stream.isPresent() && stream.get().isReadyFor(partition.id());
-        LogRead.Batches batches = new LogRead.Batches(List.of(), append.fromOffset(), 0);
-        CopyAllowance.Turn turn = isReady && append.maxBytes() > 0 ? turn(append, stream.get()) : NO_RECORDS;
-        long waitMs = turn.waitMs();
-        if (turn.bytes() > 0) {
-            try {
-                batches = read(append.fromOffset(), turn.bytes());
-            } catch (IOException failed) {
-                if (!Ports.StorageFailures.isOfOneReplica(failed)) {
-                    partition.storageFailed(failed);
-                    return;
-                }
-                // It cannot be had from here: the follower waits until another replica leads or this one is refilled.
-                partition.report(failed);
-                isReady = false;
-            }
+        FollowerStream stream = ports.followers().stream(append.streamId()).orElse(null);
+        if (stream == null || !stream.isReadyFor(partition.id())) {
+            coldReads.notSent(append);
+            return;
         }
-        if (isReady) {
-            stream.get().add(messages.encode(append, LogBytes.of(batches.slices())));
+        CopyAllowance.Turn turn = append.maxBytes() > 0 ? turn(append, stream) : NO_RECORDS;
+        Consumer<LogRead.Batches> send = batches -> send(append, stream, batches, turn.waitMs());
+        if (turn.bytes() == 0) {
+            send.accept(new LogRead.Batches(List.of(), append.fromOffset(), 0));
+        } else {
+            log.readFromMemory(append.fromOffset(), turn.bytes())
+                    .ifPresentOrElse(send, () -> coldReads.begin(append, stream, turn.bytes(), send));
         }
+    }
+
+    private void send(ReplicaEffect.AppendTo append, FollowerStream stream, LogRead.Batches batches, long waitMs) {
+        partition.turns().touched(stream);
+        stream.add(messages.encode(append, LogBytes.of(batches.slices())));
         if (allowances.containsKey(append.follower())) {
             allowances.get(append.follower()).sent(batches.sizeBytes());
         }
@@ -113,8 +124,8 @@ final class PeerEffects {
                 append.number(),
                 batches.nextOffset(),
                 batches.sizeBytes(),
-                isReady && waitMs == 0));
-        if (isReady && waitMs > 0) {
+                waitMs == 0));
+        if (waitMs > 0) {
             ReplicaEvent ready = new ReplicaEvent.FollowerStreamReady(append.follower(), append.streamId());
             partition.loop().schedule(waitMs, () -> partition.on(ready));
         }
@@ -141,15 +152,6 @@ final class PeerEffects {
     private long bytesFrom(long offset) {
         double share = (double) (log.logEndOffset() - offset) / Math.max(1, log.logEndOffset() - log.firstOffset());
         return (long) Math.ceil(share * log.sizeBytes());
-    }
-
-    private LogRead.Batches read(long offset, int maxBytes) throws IOException {
-        return switch (log.read(offset, maxBytes, Long.MAX_VALUE)) {
-            case LogRead.Batches batches -> batches;
-            case LogRead.OutOfRange outside ->
-                throw new IllegalStateException(
-                        partition.name() + ": a follower is to get offset " + offset + ", the log has " + outside);
-        };
     }
 
     private Optional<FollowerStream> onFollowerStream(long streamId) {

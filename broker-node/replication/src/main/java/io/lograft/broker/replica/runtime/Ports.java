@@ -15,14 +15,14 @@ import java.util.concurrent.Executor;
  *
  * @param followers streams from followers
  * @param leaders streams to leaders
- * @param flushThreads where flush rounds run
+ * @param threads of the disk that the logs are on
  * @param diskBudget of the disk that the logs are on
  */
 public record Ports(
         ReplicationServer followers,
         LeaderConnections leaders,
         ClusterProposals proposals,
-        Executor flushThreads,
+        DiskThreads threads,
         StorageFailures failures,
         DiskBudget diskBudget,
         BrokerMetrics metrics,
@@ -37,7 +37,20 @@ public record Ports(
             StorageFailures failures,
             DiskBudget diskBudget,
             BrokerMetrics metrics) {
-        this(followers, leaders, proposals, flushThreads, failures, diskBudget, metrics, new CoordinatorPort());
+        this(
+                followers,
+                leaders,
+                proposals,
+                DiskThreads.sharing(flushThreads),
+                failures,
+                diskBudget,
+                metrics,
+                new CoordinatorPort());
+    }
+
+    /** Where flush rounds run. */
+    Executor flushThreads() {
+        return threads.flushes();
     }
 
     /** Takes reports of failed files. Any thread. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,9 +152,11 @@ public final class RemotePart {
                             ? "retries of old batches are not recognized"
                             : "the coordinators decide about the transactions that have lost their markers");
         }
-        change(
-                leaderEpoch,
-                () -> startsOver ? startOver(spec.span().endOffset(), List.of()) : end(leaderEpoch, List.of()));
+        if (startsOver) {
+            startOver(leaderEpoch, spec.span().endOffset(), List.of());
+        } else {
+            end(leaderEpoch, List.of());
+        }
     }
 
     // ---- deletions of records
@@ -269,13 +272,12 @@ public final class RemotePart {
      * disk has failed or is full.
      */
     public CompletableFuture<Boolean> startAt(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
-        return CompletableFuture.supplyAsync(
-                () -> change(leaderEpoch, () -> startOver(offset, producers)), partition.loop());
+        return fromLoop(() -> startOver(leaderEpoch, offset, producers));
     }
 
     /** Appends batches of a backup after {@link #startAt}, with the same result. */
     public CompletableFuture<Boolean> refill(int leaderEpoch, ByteBuffer batches) {
-        return CompletableFuture.supplyAsync(() -> change(leaderEpoch, () -> append(batches)), partition.loop());
+        return fromLoop(() -> change(leaderEpoch, () -> append(batches), this::flush));
     }
 
     /** The transactions whose outcomes a replica waits for, once its log reaches the remote end. */
@@ -286,11 +288,18 @@ public final class RemotePart {
 
     /** Appends the markers that remote storage yields for those, and lets the replica lead. The result is as above. */
     public CompletableFuture<Boolean> endTransactions(int leaderEpoch, List<TransactionMarker> markers) {
-        return CompletableFuture.supplyAsync(
-                () -> change(leaderEpoch, () -> end(leaderEpoch, markers)), partition.loop());
+        return fromLoop(() -> end(leaderEpoch, markers));
     }
 
-    private boolean end(int leaderEpoch, List<TransactionMarker> markers) throws IOException {
+    private CompletableFuture<Boolean> fromLoop(Supplier<CompletableFuture<Boolean>> change) {
+        return CompletableFuture.supplyAsync(change, partition.loop()).thenCompose(changed -> changed);
+    }
+
+    private CompletableFuture<Boolean> end(int leaderEpoch, List<TransactionMarker> markers) {
+        return change(leaderEpoch, () -> appendMarkers(leaderEpoch, markers), this::flush);
+    }
+
+    private boolean appendMarkers(int leaderEpoch, List<TransactionMarker> markers) throws IOException {
         long wallMs = partition.loop().clock().wallMs();
         for (TransactionMarker marker : markers) {
             partition.log().appendAsLeader(marker.toBatch(wallMs), leaderEpoch, wallMs);
@@ -300,18 +309,20 @@ public final class RemotePart {
                     marker.producerId(),
                     marker.outcome());
         }
-        flushes.want();
-        flushes.startIfNeeded();
         outcomesEpoch = leaderEpoch;
         return true;
     }
 
-    private boolean startOver(long offset, List<ProducerStates.Entry> producers) throws IOException {
+    private CompletableFuture<Boolean> startOver(int leaderEpoch, long offset, List<ProducerStates.Entry> producers) {
+        return change(
+                leaderEpoch, () -> emptyLog(offset, producers), () -> partition.on(new ReplicaEvent.LogReplaced()));
+    }
+
+    private boolean emptyLog(long offset, List<ProducerStates.Entry> producers) throws IOException {
         // A backup may lack tombstones, so a follower with older records has to start over too.
         partition.log().startOver(offset, spec.isBackup() ? spec.span().endOffset() : 0, producers);
         LOG.info("{}: the log starts over at {}", partition.name(), offset);
         partition.turns().logStartMoved(partition.id());
-        partition.on(new ReplicaEvent.LogReplaced());
         return true;
     }
 
@@ -326,32 +337,46 @@ public final class RemotePart {
             LOG.error("{}: the backup does not continue the log: {}", partition.name(), refused.message());
             return false;
         }
-        flushes.want();
-        flushes.startIfNeeded();
         return true;
     }
 
-    private interface LogChange {
-        boolean run() throws IOException;
+    private void flush() {
+        flushes.want();
+        flushes.startIfNeeded();
     }
 
-    private boolean change(int leaderEpoch, LogChange change) {
-        try {
-            if (!awaits(leaderEpoch) || replica.failure().isPresent() || !change.run()) {
-                return false;
-            }
-        } catch (DiskFullException full) {
-            LOG.warn("{}: no disk space to continue from remote storage: {}", partition.name(), full.getMessage());
-            return false;
-        } catch (IOException failed) {
+    /** Changes the log of a waiting replica on a thread of its disk. {@code then} follows a success, on the loop. */
+    private CompletableFuture<Boolean> change(int leaderEpoch, ReplicaContext.DiskWork<Boolean> change, Runnable then) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        partition.onDisk(
+                () -> awaits(leaderEpoch) && replica.failure().isEmpty() && change.run(),
+                isChanged -> {
+                    if (isChanged) {
+                        then.run();
+                        leadIfReady(leaderEpoch);
+                    }
+                    result.complete(isChanged);
+                },
+                failed -> {
+                    changeFailed(failed);
+                    result.complete(false);
+                });
+        return result;
+    }
+
+    private void changeFailed(IOException failed) {
+        if (failed instanceof DiskFullException) {
+            LOG.warn("{}: no disk space to continue from remote storage: {}", partition.name(), failed.getMessage());
+        } else {
             partition.storageFailed(failed);
-            return false;
         }
+    }
+
+    private void leadIfReady(int leaderEpoch) {
         if (isReadyFor(leaderEpoch)) {
             PartitionConfiguration released = held;
             held = null;
             partition.on(new ReplicaEvent.MetadataChanged(released));
         }
-        return true;
     }
 }

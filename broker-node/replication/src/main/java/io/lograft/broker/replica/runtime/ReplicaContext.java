@@ -1,6 +1,5 @@
 package io.lograft.broker.replica.runtime;
 
-import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.CorruptLogException;
 import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.DiskFault;
@@ -20,10 +19,31 @@ record ReplicaContext(
         TopicPartition name,
         PartitionLog log,
         LoopContext turns,
+        ReplicaLoop loop,
         Ports ports,
         Consumer<ReplicaEvent> events) {
-    EventLoop loop() {
-        return turns.loop();
+    /** Work on the log that may wait for the disk. */
+    interface DiskWork<T> {
+        T run() throws IOException;
+    }
+
+    /** Has a thread of the disk do the work, see {@link ReplicaLoop#lendLog}. Its outcome comes on the loop. */
+    <T> void onDisk(DiskWork<T> work, Consumer<T> done, Consumer<IOException> failed) {
+        loop.lendLog(() -> outcomeOf(work, done, failed), Runnable::run);
+    }
+
+    /** The same at once, for work that does not wait. */
+    <T> void onLoop(DiskWork<T> work, Consumer<T> done, Consumer<IOException> failed) {
+        outcomeOf(work, done, failed).run();
+    }
+
+    private static <T> Runnable outcomeOf(DiskWork<T> work, Consumer<T> done, Consumer<IOException> failed) {
+        try {
+            T result = work.run();
+            return () -> done.accept(result);
+        } catch (IOException failure) {
+            return () -> failed.accept(failure);
+        }
     }
 
     void on(ReplicaEvent event) {

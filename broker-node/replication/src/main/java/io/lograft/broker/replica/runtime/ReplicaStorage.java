@@ -38,27 +38,46 @@ public final class ReplicaStorage {
         this.deleter = new SegmentDeleter(context);
     }
 
-    /** Something to be done with the log on the partition's loop. */
+    /** Something to be done with the log, while nothing else changes it. */
     public interface LogWork<T> {
         T on(PartitionLog log, long highWatermark) throws IOException;
     }
 
     /** Applies retention, expires producers and rolls an old segment. Loop only. */
     void tick() {
-        try {
-            retention.tick(replica, log);
-            if (retention.isClockSound()) {
-                log.expireProducers(context.loop().clock().wallMs());
-            }
-            if (log.tick(context.loop().clock().wallMs())) {
-                flushes.want();
-            }
-            flushes.tick();
-        } catch (DiskFullException full) {
+        long wallMs = context.loop().clock().wallMs();
+        retention.tick(replica, log);
+        if (retention.isClockSound()) {
+            log.expireProducers(wallMs);
+        }
+        context.loop().runWithLog(() -> tickFiles(wallMs));
+    }
+
+    private void tickFiles(long wallMs) {
+        if (isStopped) {
+            return;
+        }
+        if (log.blocksToTick(wallMs)) {
+            context.onDisk(() -> log.tick(wallMs), this::ticked, this::tickFailed);
+        } else {
+            context.onLoop(() -> log.tick(wallMs), this::ticked, this::tickFailed);
+        }
+    }
+
+    private void ticked(boolean hasRolled) {
+        if (hasRolled) {
+            flushes.want();
+        }
+        flushes.tick();
+        deleter.deleteDiscarded();
+    }
+
+    private void tickFailed(IOException failed) {
+        if (failed instanceof DiskFullException) {
             // The segment stays as it is, however old, until the next tick finds room for another.
-            LOG.debug("{}: no room for a new segment: {}", context.name(), full.getMessage());
+            LOG.debug("{}: no room for a new segment: {}", context.name(), failed.getMessage());
             flushes.tick();
-        } catch (IOException failed) {
+        } else {
             context.storageFailed(failed);
         }
         deleter.deleteDiscarded();
@@ -97,16 +116,25 @@ public final class ReplicaStorage {
                 return;
             }
             recorded = point;
-            try {
-                long before = log.recordedLogStart();
-                log.recorded(point.recoveryPoint(), point.logStartOffset());
-                if (log.recordedLogStart() != before) {
-                    context.on(ReplicaEvent.LogStartRecorded.INSTANCE);
-                }
-            } catch (IOException failed) {
-                context.storageFailed(failed);
+            if (log.blocksToRecord(point.logStartOffset())) {
+                context.onDisk(() -> tellLog(point), this::toldLog, context::storageFailed);
+            } else {
+                context.onLoop(() -> tellLog(point), this::toldLog, context::storageFailed);
             }
         });
+    }
+
+    /** True if the checkpoint has recorded a new log start. */
+    private boolean tellLog(LogDirectory.Checkpoint point) throws IOException {
+        long before = log.recordedLogStart();
+        log.recorded(point.recoveryPoint(), point.logStartOffset());
+        return log.recordedLogStart() != before;
+    }
+
+    private void toldLog(boolean hasNewStart) {
+        if (hasNewStart) {
+            context.on(ReplicaEvent.LogStartRecorded.INSTANCE);
+        }
     }
 
     /**
@@ -114,17 +142,28 @@ public final class ReplicaStorage {
      */
     public <T> CompletableFuture<T> withLog(LogWork<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
-        context.loop().execute(() -> {
-            try {
-                done.complete(isStopped ? null : work.on(log, replica.highWatermark()));
-            } catch (DiskFullException full) {
-                done.completeExceptionally(full);
-            } catch (IOException failed) {
-                context.storageFailed(failed);
-                done.completeExceptionally(failed);
-            }
-        });
+        context.loop()
+                .execute(() -> context.onLoop(() -> unlessStopped(work), done::complete, failed -> fail(done, failed)));
         return done;
+    }
+
+    /** The same for work that waits for the disk, which runs on a thread of that disk. */
+    public <T> CompletableFuture<T> withLogOnDisk(LogWork<T> work) {
+        CompletableFuture<T> done = new CompletableFuture<>();
+        context.loop()
+                .execute(() -> context.onDisk(() -> unlessStopped(work), done::complete, failed -> fail(done, failed)));
+        return done;
+    }
+
+    private <T> T unlessStopped(LogWork<T> work) throws IOException {
+        return isStopped ? null : work.on(log, replica.highWatermark());
+    }
+
+    private void fail(CompletableFuture<?> work, IOException failed) {
+        if (!(failed instanceof DiskFullException)) {
+            context.storageFailed(failed);
+        }
+        work.completeExceptionally(failed);
     }
 
     /** Nothing may take the place of the log's files while they are copied, or may again. Any thread. */

@@ -189,7 +189,8 @@ public final class LeaderConnections implements AutoCloseable {
             if (isDropped || isClosed || stream != null) {
                 return;
             }
-            Optional<ManagedChannel> channel = channels.channelTo(leader.id);
+            Optional<ManagedChannel> channel =
+                    (kind == StreamKind.CATCH_UP ? channels.forCopies() : channels).channelTo(leader.id);
             if (channel.isEmpty()) {
                 retryLater();
                 return;

@@ -27,21 +27,21 @@ public final class LeaderOffsets {
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
     private final LeadershipBarrier barrier;
-    private final Executor readers;
+    private final Function<PartitionRuntime, Executor> readers;
     private final RemoteTimes remote;
 
     /** Answers from these replicas; {@code readers} runs the searches that may wait for the disk. */
     public LeaderOffsets(
             PartitionRegistry partitions, Leaderships leaderships, LeadershipBarrier barrier, Executor readers) {
-        this(partitions, leaderships, barrier, readers, RemoteTimes.NONE);
+        this(partitions, leaderships, barrier, partition -> readers, RemoteTimes.NONE);
     }
 
-    /** The same for a broker with remote storage. */
+    /** The same with remote storage, and with readers that depend on the replica's disk. */
     public LeaderOffsets(
             PartitionRegistry partitions,
             Leaderships leaderships,
             LeadershipBarrier barrier,
-            Executor readers,
+            Function<PartitionRuntime, Executor> readers,
             RemoteTimes remote) {
         this.remote = remote;
         this.partitions = partitions;
@@ -88,7 +88,7 @@ public final class LeaderOffsets {
                         .thenApplyAsync(
                                 answered(committed ->
                                         found(partition, committed, isolation, partition.log()::offsetOfGreatestTime)),
-                                readers)
+                                readers.apply(partition))
                         .thenCompose(local -> orOlder(
                                 local, partition, found -> remote.greatestFrom(partition, found.timestampMs())));
             case OffsetQuestion.Position.AgeOf age ->
@@ -96,7 +96,7 @@ public final class LeaderOffsets {
                         .thenApplyAsync(
                                 answered(committed ->
                                         RecordAges.of(age.offset(), partition, committed, isolation, remote)),
-                                readers);
+                                readers.apply(partition));
             case OffsetQuestion.Position.LastOf producer ->
                 confirmed(partition, ofEnd)
                         .thenCompose(answeredLater(committed -> ProducerEnds.of(producer, partition, committed)));
@@ -127,13 +127,14 @@ public final class LeaderOffsets {
                     if (verdict instanceof FetchVerdict.Refused refused
                             && refused.code() == ErrorCode.OFFSET_NOT_AVAILABLE) {
                         return judged(partition, answer -> partition.queries().judgeLeadership(epoch, answer))
-                                .thenComposeAsync(search, readers)
+                                .thenComposeAsync(search, readers.apply(partition))
                                 .thenApply(finding ->
                                         finding instanceof Found found && found.offset() == OffsetFinding.NONE
                                                 ? Refused.of(refused)
                                                 : finding);
                     }
-                    return CompletableFuture.completedFuture(verdict).thenComposeAsync(search, readers);
+                    return CompletableFuture.completedFuture(verdict)
+                            .thenComposeAsync(search, readers.apply(partition));
                 });
     }
 

@@ -74,6 +74,16 @@ public final class ReadBuffers {
             return buffer.slice(0, bytes);
         }
 
+        /** A loan for a read that may outlast this one. It ends by {@link #adopt} or its own {@link #close}. */
+        Loan branch() {
+            return new Loan();
+        }
+
+        void adopt(Loan branch) {
+            lent.addAll(branch.lent);
+            branch.lent.clear();
+        }
+
         /** The answer is sent or dropped: other reads overwrite its records from now on. */
         @Override
         public void close() {

@@ -28,6 +28,7 @@ import java.util.function.Consumer;
  * <p>Owned by: the loop that it was opened for.
  */
 public final class ReadCursor implements AutoCloseable {
+    private static final long DISK_PAUSE_MS = 100;
     private static final ReadView UNSEEN = new ReadView(false, -1, -1, -1);
 
     /** Null if this broker has no replica, and then the cursor is refused from the start. */
@@ -175,17 +176,56 @@ public final class ReadCursor implements AutoCloseable {
         ReadSource origin = isAtFollower ? source.local() : source;
         Optional<CompletableFuture<Void>> preparation = origin.prepare(partition, from);
         if (preparation.isEmpty()) {
-            return isolation == Isolation.COMMITTED
-                    ? noteAborted(origin.readCommitted(partition, from, size, limit(), memory))
-                    : origin.read(partition, from, size, limit(), memory);
+            Optional<CommittedRead> read = partition.log().isOnlyOnDisk(from)
+                    ? readDisk(origin, from, size, memory)
+                    : Optional.of(readFrom(origin, from, size, limit(), memory));
+            if (read.isPresent()) {
+                return noteAborted(read.get());
+            }
         }
         phase = Phase.PREPARING;
-        when(preparation.get().handle((done, failure) -> failure), this::prepared);
+        when(preparation.orElseGet(this::pauseForDisk).handle((done, failure) -> failure), this::prepared);
         return new LogRead.Batches(List.of(), from, 0);
     }
 
+    /** Empty while the disk does not answer. */
+    private Optional<CommittedRead> readDisk(ReadSource origin, long from, ReadLimit size, ReadBuffers.Loan memory)
+            throws IOException {
+        long end = limit();
+        ReadBuffers.Loan branch = memory.branch();
+        try {
+            Optional<CommittedRead> read = partition
+                    .diskThreads()
+                    .consumerReads()
+                    .read(() -> readFrom(origin, from, size, end, branch), branch::close);
+            if (read.isPresent()) {
+                memory.adopt(branch);
+            }
+            return read;
+        } catch (IOException failed) {
+            branch.close();
+            throw failed;
+        }
+    }
+
+    /** Any thread. */
+    private CommittedRead readFrom(ReadSource origin, long from, ReadLimit size, long end, ReadBuffers.Loan memory)
+            throws IOException {
+        return isolation == Isolation.COMMITTED
+                ? origin.readCommitted(partition, from, size, end, memory)
+                : new CommittedRead(origin.read(partition, from, size, end, memory), List.of());
+    }
+
+    private CompletableFuture<Void> pauseForDisk() {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        partition.loop().schedule(DISK_PAUSE_MS, () -> over.complete(null));
+        return over;
+    }
+
     private LogRead noteAborted(CommittedRead committed) {
-        aborted = aborted.and(AbortedBatches.of(committed.aborted()));
+        if (!committed.aborted().isEmpty()) {
+            aborted = aborted.and(AbortedBatches.of(committed.aborted()));
+        }
         return committed.read();
     }
 

@@ -110,7 +110,7 @@ final class CombinedBroker {
         loops = process.threads().loops("coordinator", 1, member.clocks());
         RemoteReads remote = startRemoteStorage();
         intakes = new ProduceIntake.Environment(member.registry(), facts, loops);
-        offsets = new LeaderOffsets(member.registry(), facts, barrier, process::serve, remote.times());
+        offsets = new LeaderOffsets(member.registry(), facts, barrier, partition -> process::serve, remote.times());
         reader = new PartitionReader(member.registry(), facts, new ReadJudge(facts, barrier), offsets, remote);
         producerIds = new BlockProducerIds(process.brokerId(), session);
         groupCoordinators = groupCoordinators();

@@ -1,0 +1,36 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.statemachine.Driver;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Takes a replica's effects off its loop if they need an fsync, or replay a segment. */
+record BlockingEffects(PartitionLog log, ReplicaLoop loop) implements Driver.Offloader<ReplicaEvent, ReplicaEffect> {
+    @Override
+    public boolean blocks(ReplicaEffect effect) {
+        if (effect instanceof ReplicaEffect.OnLog change) {
+            return needsFsync(change);
+        }
+        return effect instanceof ReplicaEffect.SendFollowing following && PeerEffects.carriesProducers(following);
+    }
+
+    private boolean needsFsync(ReplicaEffect.OnLog change) {
+        return switch (change) {
+            case ReplicaEffect.Append append -> false;
+            case ReplicaEffect.AppendReplicated append -> log.startsWithinFirst((ByteBuffer) append.payload());
+            case ReplicaEffect.AdvanceLogStart start -> log.blocksToStartAt(start.offset());
+            case ReplicaEffect.TruncateTo truncate -> true;
+            case ReplicaEffect.StartOverAt start -> true;
+            case ReplicaEffect.RecordFlushMode mode -> true;
+        };
+    }
+
+    @Override
+    public void offload(Supplier<ReplicaEvent> execution, Consumer<ReplicaEvent> then) {
+        loop.lendLog(execution, then);
+    }
+}

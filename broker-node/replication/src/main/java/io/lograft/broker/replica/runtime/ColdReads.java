@@ -1,0 +1,100 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.replica.ReplicaEffect;
+import io.lograft.broker.replica.ReplicaEvent;
+import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.replica.transport.FollowerStream;
+import io.lograft.model.BrokerId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+
+/**
+ * Reads batches that are not in memory for a leader's followers, on a thread of the disk. The replica goes on meanwhile,
+ * so the batches are sent only if its reasons for the push still hold. Owned by: partition loop.
+ */
+final class ColdReads {
+    private final ReplicaContext partition;
+    private final PartitionLog log;
+    private final IntPredicate leadsIn;
+    /** The followers with a read under way, each with its newest push. That is a later one if it has followed again. */
+    private final Map<BrokerId, ReplicaEffect.AppendTo> newest = new HashMap<>();
+
+    /** A push, with how far compaction had removed tombstones and markers when the replica decided on it. */
+    private record Push(ReplicaEffect.AppendTo append, long tombstonesGoneBelow, long markersGoneBelow) {}
+
+    ColdReads(ReplicaContext partition, IntPredicate leadsIn) {
+        this.partition = partition;
+        this.log = partition.log();
+        this.leadsIn = leadsIn;
+    }
+
+    /** Later gives the batches to {@code send} on the loop, or tells the replica that nothing was sent. */
+    void begin(ReplicaEffect.AppendTo append, FollowerStream stream, int bytesMax, Consumer<LogRead.Batches> send) {
+        if (newest.put(append.follower(), append) != null) {
+            return;
+        }
+        DiskThreads threads = partition.ports().threads();
+        ReadQueue queue = stream.kind() == StreamKind.IN_SYNC ? threads.inSyncReads() : threads.catchUpReads();
+        Push push = asOfNow(append);
+        queue.submit(() -> {
+            try {
+                // Other partitions may have filled the stream, and retention may have taken the offset.
+                if (stream.isReadyFor(partition.id())
+                        && log.read(append.fromOffset(), bytesMax, Long.MAX_VALUE) instanceof LogRead.Batches batches) {
+                    queue.hold(batches.sizeBytes());
+                    partition.loop().execute(() -> {
+                        end(push, () -> send.accept(batches));
+                        queue.release(batches.sizeBytes());
+                    });
+                } else {
+                    partition.loop().execute(() -> end(push, () -> decideAgain(append)));
+                }
+            } catch (IOException failed) {
+                partition.loop().execute(() -> end(push, () -> failed(append, failed)));
+            }
+        });
+    }
+
+    private Push asOfNow(ReplicaEffect.AppendTo append) {
+        return new Push(append, log.compactionCheckpoint().tombstonesGoneBelow(), log.markersGoneBelow());
+    }
+
+    private void end(Push push, Runnable outcome) {
+        ReplicaEffect.AppendTo awaited = newest.remove(push.append().follower());
+        if (!leadsIn.test(awaited.leaderEpoch())) {
+            // The log may have been truncated or closed under the read.
+            return;
+        }
+        if (push.equals(asOfNow(awaited))) {
+            outcome.run();
+        } else {
+            decideAgain(awaited);
+        }
+    }
+
+    private void failed(ReplicaEffect.AppendTo append, IOException failed) {
+        if (Ports.StorageFailures.isOfOneReplica(failed)) {
+            // The follower waits until another replica leads, or this one is refilled.
+            partition.report(failed);
+            notSent(append);
+        } else {
+            partition.storageFailed(failed);
+        }
+    }
+
+    private void decideAgain(ReplicaEffect.AppendTo append) {
+        notSent(append);
+        partition.on(new ReplicaEvent.FollowerStreamReady(append.follower(), append.streamId()));
+    }
+
+    /** The replica pushes no more to this follower until its stream is ready. */
+    void notSent(ReplicaEffect.AppendTo append) {
+        partition.on(new ReplicaEvent.Sent(
+                append.follower(), append.streamId(), append.number(), append.fromOffset(), 0, false));
+    }
+}

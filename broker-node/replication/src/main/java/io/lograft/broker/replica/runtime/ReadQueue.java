@@ -1,0 +1,71 @@
+package io.lograft.broker.replica.runtime;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs the reads of segments for followers in order. It pauses while the loops have yet to send much of what was read, so
+ * a thousand partitions that catch up take no more memory than a few. Safe for use by several threads.
+ */
+public final class ReadQueue {
+    static final int THREADS = 2;
+    static final int UNSENT_BYTES_MAX = 2 << 20;
+
+    private final Executor threads;
+
+    // Guarded by this object's monitor.
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int runningCount;
+    private long unsentBytes;
+
+    ReadQueue(Executor threads) {
+        this.threads = threads;
+    }
+
+    /** The callers bound the queue: a partition has one read for each follower. */
+    void submit(Runnable read) {
+        synchronized (this) {
+            waiting.add(read);
+        }
+        startWaiting();
+    }
+
+    /** A read keeps so many bytes in memory until {@link #release}. */
+    synchronized void hold(int bytes) {
+        unsentBytes += bytes;
+    }
+
+    void release(int bytes) {
+        hold(-bytes);
+        startWaiting();
+    }
+
+    private void startWaiting() {
+        for (Runnable read = take(); read != null; read = take()) {
+            start(read);
+        }
+    }
+
+    private void start(Runnable first) {
+        threads.execute(() -> {
+            for (Runnable read = first; read != null; read = takeNext()) {
+                read.run();
+            }
+        });
+    }
+
+    private synchronized Runnable takeNext() {
+        runningCount--;
+        return take();
+    }
+
+    /** Null if no read may begin now. */
+    private synchronized Runnable take() {
+        if (waiting.isEmpty() || runningCount == THREADS || unsentBytes >= UNSENT_BYTES_MAX) {
+            return null;
+        }
+        runningCount++;
+        return waiting.remove();
+    }
+}

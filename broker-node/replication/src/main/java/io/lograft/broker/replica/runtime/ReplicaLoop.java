@@ -1,0 +1,98 @@
+package io.lograft.broker.replica.runtime;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * One replica's share of its partition loop. A change of the log that waits for the disk, such as a truncation, runs on a
+ * thread of that disk. The replica's tasks wait meanwhile, in their order, so the log still has one owner at a time. The
+ * loop goes on with its other replicas and its sockets. Owned by: partition loop, but any thread may send tasks.
+ */
+final class ReplicaLoop implements Executor {
+    /** New work is refused while so many tasks wait for the log. */
+    static final int WAITING_MAX = 1_000;
+
+    private final EventLoop loop;
+    private final Executor disk;
+    private final Runnable logReturned;
+    /** The first is under way. */
+    private final Queue<Runnable> changes = new ArrayDeque<>(0);
+
+    private final Queue<Runnable> waiting = new ArrayDeque<>(0);
+    private volatile boolean isFull;
+
+    /** {@code logReturned} runs on the loop after each change. */
+    ReplicaLoop(EventLoop loop, Executor disk, Runnable logReturned) {
+        this.loop = loop;
+        this.disk = disk;
+        this.logReturned = logReturned;
+    }
+
+    Clock clock() {
+        return loop.clock();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        loop.execute(() -> runWithLog(task));
+    }
+
+    /** See {@link EventLoop#tryExecute}. */
+    boolean tryExecute(Runnable task) {
+        return !isFull && loop.tryExecute(() -> runWithLog(task));
+    }
+
+    EventLoop.Timer schedule(long delayMs, Runnable task) {
+        return loop.schedule(delayMs, () -> runWithLog(task));
+    }
+
+    /** Runs the task now, or when the log is back. Loop only. */
+    void runWithLog(Runnable task) {
+        if (isLogLent()) {
+            waiting.add(task);
+            isFull = waiting.size() >= WAITING_MAX;
+        } else {
+            task.run();
+        }
+    }
+
+    boolean isLogLent() {
+        return !changes.isEmpty();
+    }
+
+    /**
+     * Runs the change on a thread of the disk once the present task has ended, and gives its result to {@code then} on the
+     * loop. The change may use the replica's state, but must not deliver events. Loop only.
+     */
+    <T> void lendLog(Supplier<T> change, Consumer<T> then) {
+        changes.add(() -> {
+            T result = change.get();
+            loop.execute(() -> takeBack(() -> then.accept(result)));
+        });
+        if (changes.size() == 1) {
+            beginChange();
+        }
+    }
+
+    private void beginChange() {
+        loop.execute(() -> disk.execute(changes.element()));
+    }
+
+    private void takeBack(Runnable then) {
+        changes.remove();
+        if (isLogLent()) {
+            beginChange();
+        }
+        logReturned.run();
+        then.run();
+        while (!isLogLent() && !waiting.isEmpty()) {
+            waiting.remove().run();
+        }
+        isFull = waiting.size() >= WAITING_MAX;
+    }
+}
