@@ -74,6 +74,16 @@ final class BrokerReplies {
         mirror list
         """;
 
+    /** For the data of a release with schemas and healing. */
+    private static final String COMMANDS_WITH_SCHEMAS = """
+        schema list
+        schema describe orders-value
+        schema describe --id 3
+        schema config orders-value
+        schema delete clicks-value
+        cluster balance status
+        """;
+
     /** These metrics come with the first collection of garbage, whenever that is. */
     private static final String OF_COLLECTIONS = "jvm_gc_pause";
 
@@ -85,12 +95,13 @@ final class BrokerReplies {
     /** The fields of the reply to each command. */
     static Map<String, Map<String, String>> commands(Release release, String bootstrap, Path logDirectory) {
         Map<String, Map<String, String>> replies = new LinkedHashMap<>();
-        (release.hasBucket() ? COMMANDS + COMMANDS_WITH_BUCKET : COMMANDS)
-                .lines()
-                .forEach(command -> {
-                    String line = command.replace("{log}", logDirectory.toString());
-                    replies.put(command, JsonShape.of(reply(bootstrap, line)));
-                });
+        String commands = COMMANDS
+                + (release.hasBucket() ? COMMANDS_WITH_BUCKET : "")
+                + (release.hasSchemas() ? COMMANDS_WITH_SCHEMAS : "");
+        commands.lines().forEach(command -> {
+            String line = command.replace("{log}", logDirectory.toString());
+            replies.put(command, JsonShape.of(reply(bootstrap, line)));
+        });
         return replies;
     }
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *       protocols, a user, ACLs and a quota; and {@code metadata.backup}, which {@code metadata save} made of the data
  *   <li>from 0.3.0 on, {@code ReleasedMore.java}: the same for transactions, a queue with dead letters and a tiered topic,
  *       whose objects and backups are in {@code data/bucket}
+ *   <li>from 0.4.0 on, {@code ReleasedSchemas.java}: the same for schemas, and for records that only the journal has
  * </ul>
  */
 public record Release(Path directory) {
@@ -60,6 +61,11 @@ public record Release(Path directory) {
     /** Whether it had remote storage, transactions and queues, which came together. */
     boolean hasBucket() {
         return Files.exists(file("ReleasedMore.java"));
+    }
+
+    /** Whether it had the schema registry, the journal and healing, which came together. */
+    boolean hasSchemas() {
+        return Files.exists(file("ReleasedSchemas.java"));
     }
 
     /** The class path of this version: its own jars, with today's versions of the libraries. */

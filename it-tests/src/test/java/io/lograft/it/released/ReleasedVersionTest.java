@@ -63,7 +63,7 @@ class ReleasedVersionTest {
     private static final Map<String, Set<String>> TODAYS_OPTIONS = new HashMap<>();
 
     @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
+    final ClusterProcesses broker = new ClusterProcesses(1).withKafka().withRegistry();
 
     @TempDir
     Path directory;
@@ -84,6 +84,9 @@ class ReleasedVersionTest {
                     .contains("checks passed");
             if (release.hasBucket()) {
                 checkTransactionsAndQueue(release, sdk);
+            }
+            if (release.hasSchemas()) {
+                checkSchemasAndJournal(release, sdk);
             }
         }
         if (release.speaksKafka()) {
@@ -127,6 +130,10 @@ class ReleasedVersionTest {
         assertThat(program(release, release.classPath(), "Released", "check", broker.address(1)))
                 .contains("checks passed");
         checkWithKafkasClients(release);
+        if (release.hasSchemas()) {
+            // The backup is older than the topic whose records only the journal has.
+            checkSchemas(operator);
+        }
         if (release.hasBucket()) {
             checkTransactionsAndQueue(release, release.classPath());
             redriveDeadLetters();
@@ -155,8 +162,14 @@ class ReleasedVersionTest {
                         IntStream.range(0, 60).filter(i -> i % 3 != 2).boxed().toList());
         assertThat(operator.runs("topic list")).contains("codec-zstd", "table", "by-kafka", "jobs-dead");
         assertThat(operator.runs("group list")).contains("by-classic", "by-consumer");
-        assertThat(operator.runs("queue describe work")).contains("jobs-dead");
+        // The broker that wrote the data of 0.4.0 was killed before the first backup of its queue.
+        if (!release.equals(Release.of("0.4.0"))) {
+            assertThat(operator.runs("queue describe work")).contains("jobs-dead");
+        }
         assertThat(operator.runs("security rules")).contains("alice", "shop-prices");
+        if (release.hasSchemas()) {
+            checkSchemas(operator);
+        }
         operator.runs("storage verify");
     }
 
@@ -203,6 +216,19 @@ class ReleasedVersionTest {
 
     private void checkTransactionsAndQueue(Release release, String sdk) {
         assertThat(program(release, sdk, "ReleasedMore", "check", broker.address(1)))
+                .contains("all is there");
+    }
+
+    private static void checkSchemas(Operator operator) {
+        assertThat(operator.runs("schema list"))
+                .contains("clicks-value", "orders-value")
+                .doesNotContain("notes-value");
+        assertThat(operator.runs("schema describe --id 2")).contains("second");
+    }
+
+    private void checkSchemasAndJournal(Release release, String sdk) {
+        String registry = "http://" + broker.registryAddress(1);
+        assertThat(program(release, sdk, "ReleasedSchemas", "check", broker.address(1), registry))
                 .contains("all is there");
     }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Three brokers of a released version become three of this one, one after the other and under load. Old and new ones
  * replicate to each other and vote together meanwhile, and the metadata change in each mixture. All go back
  * and forth once more before the metadata version is raised. If the release had them, each mixture also uploads, commits
- * a transaction and writes a dead letter.
+ * a transaction, writes a dead letter and registers a schema.
  */
 @Tag("upgrade")
 class RollingUpgradeTest {
@@ -92,6 +92,9 @@ class RollingUpgradeTest {
                     if (release.hasBucket()) {
                         commitAndReject(cluster, "job-" + id);
                     }
+                    if (release.hasSchemas()) {
+                        registerSchema("subject-" + id);
+                    }
                     if (id == brokers.ids().getFirst()) {
                         if (!release.speaksKafka()) {
                             refusesAnImport();
@@ -122,6 +125,9 @@ class RollingUpgradeTest {
                     .extracting(TopicListing::name)
                     .contains("without-1", "with-1", "without-2", "with-2", "without-3", "with-3")
                     .doesNotContain("imported");
+            if (release.hasSchemas()) {
+                assertThat(operator.runs("schema list")).contains("subject-1", "subject-2", "subject-3");
+            }
             if (release.hasBucket()) {
                 operator.runs("queue redrive work");
                 assertThat(work(cluster, 3, Delivery::ack)).containsExactlyInAnyOrder("job-1", "job-2", "job-3");
@@ -151,6 +157,11 @@ class RollingUpgradeTest {
                         .withConfig("remote.storage.enable", "true")
                         .withConfig("remote.upload.interval.ms", "1000"));
         operator.runs("queue create work --topic jobs");
+    }
+
+    private void registerSchema(String subject) throws IOException {
+        Path file = Files.writeString(directory.resolve("text.avsc"), "{\"type\":\"string\"}");
+        operator.runs("schema register", subject, file.toString());
     }
 
     private static void commitAndReject(Lograft cluster, String job) {
