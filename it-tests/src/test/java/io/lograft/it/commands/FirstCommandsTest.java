@@ -63,7 +63,13 @@ class FirstCommandsTest {
                 ? "setpriv --inh-caps=-all --bounding-set=-dac_override,-dac_read_search "
                 : "";
 
+        // Without those rights, root cannot enter a checkout in another user's home.
+        Shell.inRoot()
+                .run(Operator.WAIT, "cp", "-R", "bin", "config", "cli/target/dist/lib", directory.toString())
+                .orFail();
+
         Shell.Result result = Shell.asBuilt()
+                .in(directory)
                 .run(Operator.WAIT, (asAnyUser + "bin/lograft " + line + " " + shut.resolve("file")).split(" ", -1));
 
         assertThat(result.status()).isOne();
