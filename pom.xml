@@ -95,6 +95,7 @@
     <tests.tags>${unit.tags}</tests.tags>
     <skipTests>false</skipTests>
     <unit.skip>${skipTests}</unit.skip>
+    <process.skip>${skipTests}</process.skip>
     <tests.skip>${unit.skip}</tests.skip>
     <!-- Test classes run side by side in so many processes: most of them wait for brokers more than they compute. -->
     <test.forks>2</test.forks>
@@ -259,8 +260,8 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
+          <!-- If Maven runs on JDK 25, all modules share its warm compiler. Otherwise it starts one for each, with the -J options. -->
           <compilerArgs>
             <arg>-proc:none</arg>
             <arg>-J-Xms768m</arg>
@@ -287,7 +288,7 @@
   </build>
 
   <profiles>
-    <!-- make check and bin/test: compiler warnings, Error Prone, format and style. They take several times as long as the
+    <!-- bin/test lint: compiler warnings, Error Prone, format and style. They take several times as long as the
          compiler alone, so a user's build goes without. -->
     <profile>
       <id>checks</id>
@@ -305,6 +306,7 @@
                 <!-- UnnamedVariable is off: the formatter cannot read the syntax that it asks for. -->
                 <!-- Futures are handled by callbacks here; the futures that whenComplete and the like return are of no use. -->
                 <arg>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -Xep:UnnamedVariable:OFF -XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                <!-- .mvn/jvm.config has the same for a compiler that runs within Maven. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -13,6 +13,8 @@
   <properties>
     <!-- The jars whose native libraries a broker loads. -->
     <native.artifacts>rocksdbjni,snappy-java,lz4-java,zstd-jni,netty-transport-native-epoll,netty-tcnative-boringssl-static,ratis-thirdparty-misc</native.artifacts>
+    <!-- True leaves target/dist as an earlier build of the same sources made it. -->
+    <dist.skip>false</dist.skip>
   </properties>
 
   <dependencies>
@@ -39,6 +41,7 @@
           <execution>
             <id>empty-dist</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
             <configuration>
+              <skip>${dist.skip}</skip>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets><fileset><directory>${project.build.directory}/dist/lib</directory></fileset></filesets>
             </configuration>
@@ -51,6 +54,7 @@
           <execution>
             <id>dist-dependencies</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
+              <skip>${dist.skip}</skip>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
             </configuration>
@@ -60,6 +64,7 @@
           <execution>
             <id>dist-native-x86_64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
             <configuration>
+              <skip>${dist.skip}</skip>
               <includeScope>runtime</includeScope>
               <includeArtifactIds>${native.artifacts}</includeArtifactIds>
               <includes>*-linux64.so,**/linux/amd64/*.so,**/Linux/x86_64/*.so,META-INF/native/*_x86_64.so</includes>
@@ -71,6 +76,7 @@
           <execution>
             <id>dist-native-aarch64</id><phase>package</phase><goals><goal>unpack-dependencies</goal></goals>
             <configuration>
+              <skip>${dist.skip}</skip>
               <includeScope>runtime</includeScope>
               <includeArtifactIds>${native.artifacts}</includeArtifactIds>
               <includes>*-linux-aarch64.so,**/linux/aarch64/*.so,**/Linux/aarch64/*.so,META-INF/native/*_aarch_64.so</includes>
@@ -87,6 +93,7 @@
           <execution>
             <id>dist-own-jar</id><phase>package</phase><goals><goal>copy-resources</goal></goals>
             <configuration>
+              <skip>${dist.skip}</skip>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
               <resources>
                 <resource>

@@ -12,7 +12,7 @@
 
   <properties>
     <tests.tags>${process.tags}</tests.tags>
-    <tests.skip>${skipTests}</tests.skip>
+    <tests.skip>${process.skip}</tests.skip>
   </properties>
 
   <dependencies>
@@ -94,7 +94,7 @@
   <profiles>
     <!-- bin/test builds two modules at a time. Beside the simulations a broker might start too slowly, so this module waits for them. -->
     <profile>
-      <id>checks</id>
+      <id>simulations-first</id>
       <dependencies>
         <dependency>
           <groupId>io.lograft</groupId><artifactId>lograft-broker-simulation</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>

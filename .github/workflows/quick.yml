@@ -1,4 +1,4 @@
-# The quick run, for each change.
+# The linters and the quick run, for each change.
 name: Quick tests
 
 on:

@@ -13,7 +13,7 @@
 
   <properties>
     <tests.tags>${process.tags}</tests.tags>
-    <tests.skip>${skipTests}</tests.skip>
+    <tests.skip>${process.skip}</tests.skip>
     <test.forks>3</test.forks>
   </properties>
 
