@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -306,6 +307,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("slow")
     void needsAnInputOnlyToReadIt(Row row) throws Exception {
         InputStream closed = new InputStream() {
             @Override
@@ -327,6 +329,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("slow")
     void saysThatItsOutputCannotBeWritten(Row row) throws Exception {
         for (String cause : List.of("No space left on device", "Bad file descriptor")) {
             assertThat(run(row, input(), broken(cause), null)).isEqualTo(Math.max(1, row.status));
@@ -343,6 +346,7 @@ class EveryCommandTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("slow")
     void needsNobodyWhoReadsItsNotes(Row row) throws Exception {
         assertThat(run(row, input(), null, broken("Bad file descriptor"))).isEqualTo(row.status);
         if (row.status == 0) {

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Everything that people and programs may get wrong: each is refused with the right code, and the broker goes on. */
 @Tag("clients")
-@Tag("quick")
 class BadInputTest {
     private static final String TOPIC = "orders";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

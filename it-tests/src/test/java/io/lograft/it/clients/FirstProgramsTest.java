@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Java programs that a new user copies from the manual. Each runs twice, and prints what its page shows. */
 @Tag("clients")
-@Tag("quick")
 class FirstProgramsTest {
     private static final String WORKERS = "docs/guides/queue-workers.md";
 

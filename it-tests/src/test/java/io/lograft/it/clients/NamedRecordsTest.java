@@ -35,7 +35,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** That no record of a producer with a name is taken for written before it was, by the SDK and by the simple API. */
 @Tag("clients")
-@Tag("quick")
 class NamedRecordsTest {
     private static final String NAME = "till-4";
 

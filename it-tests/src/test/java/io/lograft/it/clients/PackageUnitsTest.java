@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the unit tests of the packages for Python and Node.js, which need no broker. */
 @Tag("clients")
-@Tag("quick")
 class PackageUnitsTest {
     private static final Duration WAIT = Duration.ofMinutes(5);
 

@@ -36,7 +36,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups whose members assign, against a real coordinator. */
 @Tag("groups")
-@Tag("quick")
 class ClassicGroupTest {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration LONG = Duration.ofSeconds(40);

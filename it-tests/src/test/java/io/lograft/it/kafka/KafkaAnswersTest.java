@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What Kafka's Java clients make of the answers of one broker, which all tests share. */
 @Tag("kafka")
-@Tag("quick")
 class KafkaAnswersTest {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -52,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions by Kafka's Java clients, on one broker that all tests share. */
 @Tag("kafka")
-@Tag("quick")
 class KafkaTransactionsTest {
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's share consumer and its tools on one broker, which all tests share. Each has a topic and a group of one name. */
 @Tag("kafka")
-@Tag("quick")
 class ShareGroupsTest {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofSeconds(60);

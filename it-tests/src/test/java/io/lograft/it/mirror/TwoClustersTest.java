@@ -66,7 +66,6 @@ class TwoClustersTest {
     }
 
     @Test
-    @Tag("quick")
     void aPromotionLosesNothingAndTheWayBackKeepsTheTopic() throws Exception {
         write(east, "orders", 10);
         transact(east, false);

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * all by commands and under load: nothing is lost, and the broker that is taken out holds nothing.
  */
 @Tag("operations")
-@Tag("quick")
 @OrderedStories
 class ReassignmentTest {
     private static final Duration WAIT = Duration.ofMinutes(2);

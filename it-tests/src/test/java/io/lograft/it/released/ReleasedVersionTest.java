@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dlograft.rewrite=true} on that version, which writes {@code replies.txt} and {@code metrics.txt}.
  */
 @Tag("upgrade")
-@Tag("quick")
 class ReleasedVersionTest {
     /** Where a broker listens and keeps its data is up to the test. */
     private static final Set<String> PLACES =
@@ -175,6 +174,7 @@ class ReleasedVersionTest {
 
     @ParameterizedTest
     @MethodSource("releases")
+    @Tag("quick")
     void eachCommandHasItsOptions(Release release) throws IOException {
         for (String line : release.lines("commands.txt")) {
             String command = line.substring(0, line.indexOf(':')).strip();

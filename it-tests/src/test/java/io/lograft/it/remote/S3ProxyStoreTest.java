@@ -3,7 +3,6 @@ package io.lograft.it.remote;
 import org.junit.jupiter.api.Tag;
 
 @Tag("storage")
-@Tag("quick")
 class S3ProxyStoreTest extends S3ServerContract {
     S3ProxyStoreTest() {
         super(S3Program.S3PROXY);

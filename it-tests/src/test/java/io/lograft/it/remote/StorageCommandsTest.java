@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator sets up remote storage with a mistake, and then watches it while keys go wrong and objects are lost. */
 @Tag("storage")
-@Tag("quick")
 @OrderedStories
 class StorageCommandsTest {
     private final S3Server s3 = new S3Server(S3Program.S3PROXY);

@@ -48,7 +48,6 @@ class SchemaRegistryTest {
     }
 
     @Test
-    @Tag("quick")
     void whatOneBrokerAcknowledgesTheOthersServeAtOnce() throws IOException {
         for (int round = 0; round < 12; round++) {
             String schema = labelled("at once " + round + (round == 0 ? "x".repeat(900_000) : ""));

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Subjects that share one cluster, each with users and topics of its own. */
 @Tag("security")
-@Tag("quick")
 class SecureClusterTest {
     private static SecureCluster shared;
 
@@ -35,6 +34,7 @@ class SecureClusterTest {
     }
 
     @Nested
+    @Tag("quick")
     class EveryRpc extends RpcMatrix {}
 
     @Nested

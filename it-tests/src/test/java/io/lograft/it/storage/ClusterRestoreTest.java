@@ -68,7 +68,6 @@ class ClusterRestoreTest {
     }
 
     @Test
-    @Tag("quick")
     void aDeletedTopicAndALostClusterComeBack() throws Exception {
         Path alice = directory.resolve("alice");
         operator.runs("security user add alice --generate --out " + alice);

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics of every codec, written with every codec: what is on disk has the topic's, what is read is what was written. */
 @Tag("storage")
-@Tag("quick")
 class CodecTopicsTest {
     private static final int RECORDS = 300;
 

@@ -65,7 +65,6 @@ import org.junit.jupiter.api.io.TempDir;
  * three brokers and the topic {@code events}, which none of them changes. So each can run alone.
  */
 @Tag("storage")
-@Tag("quick")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TieredReadsTest {
     private static final TopicPartition EVENTS = new TopicPartition("events", 0);

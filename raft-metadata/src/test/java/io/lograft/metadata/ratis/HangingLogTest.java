@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Holds up the thread that writes a voter's log, by a hook of Ratis that all servers of the JVM share. */
 @Isolated
 @Timeout(180)
+@Tag("slow")
 final class HangingLogTest {
     private static final String WRITER_STARTS = "SegmentedRaftLogWorker.runWorker";
     private static final QuorumTimings TIMINGS = new QuorumTimings(400, 800, 100, 2_000, 3_000, 10_000, 600_000);

@@ -11,12 +11,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The election timeout is longer than these tests may take, so every election but the first is an early one. */
 @Timeout(180)
+@Tag("slow")
 final class LeaderLossTest {
     private static final QuorumTimings TIMINGS =
             new QuorumTimings(600_000, 700_000, 600_000, 700_000, 60_000, 1_000, 600_000);

@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters come and go while the quorum works, on real sockets and disks. */
 @Timeout(300)
+@Tag("slow")
 final class VoterMembershipTest {
     /** Long ones, so that a machine that stands still for a moment causes no election that nobody asked for. */
     private static final QuorumTimings TIMINGS = new QuorumTimings(2_000, 4_000, 100, 250, 30_000, 10_000, 600_000);

@@ -38,9 +38,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long runs and large clusters. {@code -Dsim.seeds=N} tries more seeds. */
+@Tag("slow")
 final class BalanceSimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.seeds", 2);
 

@@ -16,6 +16,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.PartitionId;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The ways in which other balancers have failed. Each story must pass as it is, and must fail for the named reason once
  * the mistake is planted. {@code CopyThrottleTest} and {@code BalancerRuntimeTest} have the traps of throttling.
  */
+@Tag("slow")
 final class BalanceTrapsTest {
 
     private static void trap(BalanceMistake mistake, String failure, String racks, Consumer<SimulatedCluster> story) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power goes at every single operation of compactions, and of what changes segments right after them: afterwards there
  * are the old or the new segments, all records that count are there, and tombstones that are gone are known to be.
  */
+@Tag("slow")
 final class CompactionCrashTest {
     private static final int SEEDS = Integer.getInteger("compaction.crash.seeds", 1);
     private static final long TOMBSTONE_MS = 10;

@@ -18,10 +18,12 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's cleaner, over a copy of the same files, leaves the same records; and Kafka's tools accept what ours leaves. */
+@Tag("slow")
 final class CompactionOracleTest {
     private static final long TOMBSTONE_MS = 60_000;
     private static final int SEGMENT_BYTES = 20_000;

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches by time against a scan of all records, over random histories with times in any order. */
+@Tag("slow")
 final class LogTimesTest {
     private static final int STEPS = 250;
     private static final long FIRST_MS = 10_000;

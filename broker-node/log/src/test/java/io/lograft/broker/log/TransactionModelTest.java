@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Random transactions of both flows, with truncations, power cuts, lost side files, deletions, compactions and
  * refilled replicas. After each step the log is compared with a list of everything that was appended.
  */
+@Tag("slow")
 final class TransactionModelTest {
     private static final int SEEDS = Integer.getInteger("transaction.seeds", TestSize.of(3, 40));
     private static final int STEPS = 250;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.metadata.image.BrokerImage;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Network threads write the logs, so a disk that hangs blocks them. That must not cost any broker its session. */
+@Tag("slow")
 class BlockedNetworkThreadTest {
     @TempDir
     Path dir;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One task of the metadata loop may take longer than a session's timeout, as when it creates many replicas. */
+@Tag("slow")
 class BusyMetadataLoopTest {
     @TempDir
     Path dir;

@@ -10,12 +10,14 @@ import io.lograft.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The controller is a broker whose gRPC port is not the one that {@code metadata.voters} says. */
 @Timeout(120)
+@Tag("slow")
 final class MovedControllerTest {
     @TempDir
     private Path dir;

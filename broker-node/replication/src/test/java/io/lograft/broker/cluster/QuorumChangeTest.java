@@ -20,12 +20,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Voters come, go, hand over and lose their directories, with real quorums and sessions. */
 @Timeout(300)
+@Tag("slow")
 final class QuorumChangeTest {
     private static final int CHANGE_MS = 120_000;
 

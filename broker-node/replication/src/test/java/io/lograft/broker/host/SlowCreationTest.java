@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The metadata loop sends the broker's heartbeats. So neither a thousand new replicas nor their disk may hold it up. */
+@Tag("slow")
 final class SlowCreationTest {
     private static final int PARTITIONS = 1_000;
     private static final long HEARTBEAT_MS = 500;

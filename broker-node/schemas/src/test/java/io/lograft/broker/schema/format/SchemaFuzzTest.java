@@ -15,11 +15,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Damaged schemas and payloads are either refused with a message, or work in every way. */
+@Tag("slow")
 final class SchemaFuzzTest {
     private static final int ROUNDS = 400;
     private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|\\w+|[^\\w\\s]");

@@ -7,6 +7,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation finds mistakes that were made on purpose, within as many seeds as it runs. */
 @Tag("simulation")
+@Tag("slow")
 class MistakeCheckTest {
     private static final long SEEDS = 300;
 

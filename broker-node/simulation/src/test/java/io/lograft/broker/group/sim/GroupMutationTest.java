@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whether the simulation would find a mistake: each {@link GroupMutation} has to be found within its number of seeds. */
 @Tag("simulation")
+@Tag("slow")
 class GroupMutationTest {
 
     @ParameterizedTest
