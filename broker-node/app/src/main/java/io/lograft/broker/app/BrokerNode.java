@@ -50,6 +50,7 @@ import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.SchemaValidation;
 import io.lograft.broker.service.SettingSources;
 import io.lograft.broker.transaction.runtime.TransactionCoordinators;
+import io.lograft.broker.transport.BlockedSockets;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.VoterSet;
@@ -158,6 +159,11 @@ public final class BrokerNode implements AutoCloseable {
             }
 
             node.kafka.keepAnnounced(node.metadataLoop, node.member.peers());
+            node.metadataLoop.scheduleEvery(
+                    BlockedSockets.LOOK_MS,
+                    () -> node.transport
+                            .blockedSockets()
+                            .look(node.member.readiness().isBlocked()));
             node.metadataLoop.scheduleEvery(HEALTH_MS, node.endpoints::tellHealth);
             node.keepReserves(DirectoryLayout.reserves(node.config));
             return node;

@@ -25,7 +25,7 @@ public final class HttpPort implements AutoCloseable {
             Routes routes,
             Executor threads)
             throws IOException {
-        port = new ServerPort(transport.plainServer(), address, connection -> {
+        port = new ServerPort(transport.httpServer(), address, connection -> {
             // A client such as netcat ends its half of the connection, and then waits for the response.
             connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             tls.ifPresent(present -> connection.pipeline().addLast(present.forHttp()));

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 
 /**
  * The network threads of one broker, and the settings that all its servers and channels share. One group of threads
- * serves everything but the broker's heartbeats, and runs the partitions' loops too. Callbacks come on these threads
+ * serves everything but heartbeats and HTTP, and runs the partitions' loops too. Callbacks come on these threads
  * ({@code directExecutor}), so they decode and hand over, and never block.
  */
 public final class GrpcTransport implements Dialer, AutoCloseable {
@@ -79,6 +79,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     private final ProxiedAddresses proxiedAddresses = new ProxiedAddresses();
     private final EventLoopGroup eventLoops;
     private final EventLoopGroup heartbeatLoop;
+    private final EventLoopGroup httpLoop;
+    private final BlockedSockets blockedSockets = new BlockedSockets();
     private final ChannelFactory<ServerChannel> serverSockets;
     private final ChannelFactory<Channel> sockets;
 
@@ -119,7 +121,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         IoHandlerFactory polling;
         if (Epoll.isAvailable()) {
             polling = EpollIoHandler.newFactory();
-            serverSockets = EpollServerSocketChannel::new;
+            serverSockets = () -> blockedSockets.watch(new EpollServerSocketChannel());
             sockets = EpollSocketChannel::new;
         } else {
             polling = NioIoHandler.newFactory();
@@ -128,6 +130,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         }
         eventLoops = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("network"), polling);
         heartbeatLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("heartbeat"), polling);
+        httpLoop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("http-sockets"), polling);
     }
 
     /** The network threads, for loops that share them. */
@@ -216,6 +219,15 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
         return new GrpcDetour(proxiedAddresses, grpc, Optional.empty());
     }
 
+    /** For HTTP, on a thread that writes no log, so that probes are answered while a disk hangs. */
+    public ServerBootstrap httpServer() {
+        return new ServerBootstrap().group(httpLoop).channelFactory(serverSockets);
+    }
+
+    public BlockedSockets blockedSockets() {
+        return blockedSockets;
+    }
+
     public ProxiedAddresses proxiedAddresses() {
         return proxiedAddresses;
     }
@@ -251,7 +263,7 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     /** Ends the network threads; servers and channels must have been shut down before. */
     @Override
     public void close() {
-        Stream.of(eventLoops, heartbeatLoop)
+        Stream.of(eventLoops, heartbeatLoop, httpLoop)
                 .map(threads -> threads.shutdownGracefully(0, 1_000, TimeUnit.MILLISECONDS))
                 .toList()
                 .forEach(ended -> ended.awaitUninterruptibly(2_000));

@@ -3,6 +3,7 @@ package io.lograft.broker.app.member;
 import io.lograft.broker.http.HttpEndpoints;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.Fitness;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.model.BrokerId;
 import java.util.Optional;
@@ -115,7 +116,7 @@ public final class BrokerReadiness {
     }
 
     public HttpEndpoints.State health() {
-        String now = fault;
+        String now = isBlocked() ? verdicts().collect(Collectors.joining("; ")) : fault;
         return new HttpEndpoints.State(now.isEmpty(), now.isEmpty() ? "broker " + broker + " is up" + noted() : now);
     }
 
@@ -157,6 +158,14 @@ public final class BrokerReadiness {
             return new HttpEndpoints.State(false, why);
         }
         return new HttpEndpoints.State(true, "broker " + broker + " has caught up since its start" + noted());
+    }
+
+    /** True while the controller excludes this broker for a blocked network thread. */
+    public boolean isBlocked() {
+        return registration.get().stream()
+                .flatMap(own -> own.verdicts().stream())
+                .anyMatch(verdict -> verdict.kind() == HealthVerdict.Kind.STALLED_LOOP
+                        && verdict.stage() == HealthVerdict.Stage.EXCLUDED);
     }
 
     /** A broker that has a healthy log directory left, or is on probation, still serves. */
