@@ -52,11 +52,17 @@ public final class Lograft implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private Lograft(LograftOptions options, Credentials credentials) {
+        this(
+                options,
+                new Session(
+                        ServerAddress.parseList(options.bootstrap()),
+                        options.connectTimeout().toMillis(),
+                        credentials.forChannels()));
+    }
+
+    private Lograft(LograftOptions options, Session session) {
         this.options = options;
-        this.session = new Session(
-                ServerAddress.parseList(options.bootstrap()),
-                options.connectTimeout().toMillis(),
-                credentials.forChannels());
+        this.session = session;
         this.admin = new Admin(session, options.requestTimeout());
     }
 
@@ -73,6 +79,17 @@ public final class Lograft implements AutoCloseable {
     /** The same with these credentials; the other two take {@link Credentials#fromEnvironment}. */
     public static Lograft connect(LograftOptions options, Credentials credentials) {
         return new Lograft(options, credentials);
+    }
+
+    /**
+     * For a proxy that serves many callers: a client whose calls carry one more header. It shares the thread, the
+     * connections and the metadata of this one. Close it first, which closes only its own producers and consumers.
+     */
+    public Lograft withHeader(String name, String value) {
+        checkOpen();
+        return new Lograft(
+                options,
+                new Session(session, Credentials.none().withHeader(name, value).forChannels()));
     }
 
     /** A producer with the safe defaults: idempotent, acks from all in-sync replicas. */

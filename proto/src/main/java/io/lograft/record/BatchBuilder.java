@@ -41,7 +41,8 @@ public final class BatchBuilder {
                     + targetBytes + " is too small a target");
         }
         this.targetBytes = targetBytes;
-        this.bytes = new byte[Math.min(targetBytes, 4 * 1024)];
+        // A producer has a builder for each partition, and may never write to most of them.
+        this.bytes = new byte[0];
     }
 
     /**

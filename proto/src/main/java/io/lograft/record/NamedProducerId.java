@@ -21,6 +21,13 @@ public final class NamedProducerId {
     /** The greatest sequence. */
     public static final long SEQUENCE_MAX = (1L << 46) - 1;
 
+    /**
+     * A producer whose name ends with its process counts from here. The log keeps sequences but no names, so only the
+     * sequence can tell every replica that such a producer need not be kept once it has stopped retrying.
+     */
+    public static final long TEMPORARY_FROM = 0x3A5C_8000_0000L;
+
+    private static final int TEMPORARY_COUNT = 1 << 24;
     private static final long MARKER = 1L << 62;
     private static final int EPOCH_SHIFT = 31;
     /** No name begins with this byte, so no name has the id of a user's producer. */
@@ -58,6 +65,12 @@ public final class NamedProducerId {
     /** True for the id of a named producer. */
     public static boolean isNamed(long producerId) {
         return producerId >= MARKER;
+    }
+
+    /** True for a named producer that may resend after a restart, which its last sequence tells. */
+    public static boolean isLasting(long producerId, short epoch, int lastSequence) {
+        long sequence = sequence(epoch, lastSequence);
+        return isNamed(producerId) && (sequence < TEMPORARY_FROM || sequence >= TEMPORARY_FROM + TEMPORARY_COUNT);
     }
 
     /** The producer epoch that a sequence belongs to. */

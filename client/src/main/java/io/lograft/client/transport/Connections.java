@@ -3,6 +3,7 @@ package io.lograft.client.transport;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -34,6 +35,8 @@ public final class Connections {
     private ClusterView view = ClusterView.EMPTY;
     private Map<Integer, ServerAddress> external = Map.of();
     private boolean isClosed;
+    /** Has the links and the view: this object, unless it only adds headers to the calls of another. */
+    private final Connections owner;
 
     /** A channel, the broker that answered on it (-1 if not known), and when it was last told to reconnect. */
     private static final class Link {
@@ -67,9 +70,18 @@ public final class Connections {
     }
 
     Connections(ClientLoop loop, List<ServerAddress> bootstrap, ChannelSecurity security) {
+        this.owner = this;
         this.security = security;
         this.loop = loop;
         this.bootstrap = List.copyOf(bootstrap);
+    }
+
+    /** Uses the channels of another, and adds the headers of {@code security} to each call. */
+    Connections(Connections owner, ChannelSecurity security) {
+        this.owner = owner;
+        this.security = security;
+        this.loop = owner.loop;
+        this.bootstrap = owner.bootstrap;
     }
 
     void viewChanged(ClusterView newView) {
@@ -84,6 +96,9 @@ public final class Connections {
 
     /** Addresses at which some broker may answer: the bootstrap ones, then the others known. */
     List<ServerAddress> candidates() {
+        if (owner != this) {
+            return owner.candidates();
+        }
         List<ServerAddress> addresses = new ArrayList<>(bootstrap);
         for (ClusterView.Broker broker : view.brokers().values()) {
             if (!broker.isFenced()) {
@@ -114,6 +129,9 @@ public final class Connections {
 
     /** The channel of an address; an unreachable one starts to connect again. */
     Channel channelAt(ServerAddress address) {
+        if (owner != this) {
+            return ClientInterceptors.intercept(owner.channelAt(address), security);
+        }
         Link link = link(address);
         if (!link.isReachable(ClientLoop.nowMs())) {
             link.retriedMs = ClientLoop.nowMs();
@@ -124,6 +142,9 @@ public final class Connections {
 
     /** Calls to a broker, whichever way it is reached at the time of each call. */
     public Channel channelTo(int brokerId) {
+        if (owner != this) {
+            return ClientInterceptors.intercept(owner.channelTo(brokerId), security);
+        }
         return new Channel() {
             @Override
             public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {

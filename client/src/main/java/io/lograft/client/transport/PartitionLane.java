@@ -156,6 +156,9 @@ public final class PartitionLane implements BatchSource {
     /** So many more records are acknowledged or have failed. */
     synchronized void done(int recordCount) {
         doneCount += recordCount;
+        if (doneCount == appendedCount) {
+            accumulator.idle();
+        }
     }
 
     synchronized long doneCount() {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class Session implements AutoCloseable {
     private static final long CLOSE_MS_MAX = 1_000;
 
-    private final ClientLoop loop = new ClientLoop();
+    private final ClientLoop loop;
     private final ClientObservers observers = new ClientObservers();
     private final Connections connections;
     private final Metadata metadata;
@@ -27,14 +27,32 @@ public final class Session implements AutoCloseable {
 
     private final LogTransfers transfers;
     private final boolean isEncrypted;
+    private final long connectTimeoutMs;
+    private final boolean ownsLoop;
 
     /**
      * A session with the cluster that these brokers belong to; one live one is enough, which has to be found in time.
      */
     public Session(List<ServerAddress> bootstrap, long connectTimeoutMs, ChannelSecurity security) {
+        this.connectTimeoutMs = connectTimeoutMs;
+        ownsLoop = true;
+        loop = new ClientLoop();
         isEncrypted = security.isEncrypted();
         connections = new Connections(loop, bootstrap, security);
         metadata = new Metadata(loop, connections);
+        calls = new Calls(loop, metadata, connections, connectTimeoutMs);
+        offsets = new OffsetLookup(calls, metadata);
+        transfers = new LogTransfers(loop, metadata, connections);
+    }
+
+    /** Shares the loop, connections and metadata of another session, and adds headers to its own calls. */
+    public Session(Session shared, ChannelSecurity headers) {
+        connectTimeoutMs = shared.connectTimeoutMs;
+        ownsLoop = false;
+        loop = shared.loop;
+        isEncrypted = shared.isEncrypted;
+        connections = new Connections(shared.connections, headers);
+        metadata = shared.metadata;
         calls = new Calls(loop, metadata, connections, connectTimeoutMs);
         offsets = new OffsetLookup(calls, metadata);
         transfers = new LogTransfers(loop, metadata, connections);
@@ -111,9 +129,12 @@ public final class Session implements AutoCloseable {
         return new ConsumerRuntime(loop, metadata, connections, offsets, settings);
     }
 
-    /** Ends all calls and the thread. Pending calls fail. */
+    /** Ends all calls and the thread. Pending calls fail. Does nothing if the thread is another session's. */
     @Override
     public void close() {
+        if (!ownsLoop) {
+            return;
+        }
         CompletableFuture<List<ManagedChannel>> ended = new CompletableFuture<>();
         loop.execute(() -> {
             metadata.close();

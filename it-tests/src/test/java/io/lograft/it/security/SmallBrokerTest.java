@@ -245,7 +245,7 @@ final class SmallBrokerTest {
     }
 
     @Test
-    void aUserWhoFillsAllDoorsAtOnceEndsNoBrokerAndShutsNobodyOut() throws Exception {
+    void aUserWhoFillsAllBudgetsAtOnceEndsNoBrokerAndShutsNobodyOut() throws Exception {
         operator.runs("topic create greedy-all -p 1");
         operator.runs("topic create greedy-plain -p 1");
         try (var kafka = new KafkaProducer<>(zipping(), new ByteArraySerializer(), new ByteArraySerializer())) {

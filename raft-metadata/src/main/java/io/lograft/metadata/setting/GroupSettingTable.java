@@ -3,6 +3,7 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedValues.oneOf;
 import static io.lograft.metadata.setting.NumberRange.ints;
 import static io.lograft.metadata.setting.NumberRange.intsFrom;
+import static io.lograft.metadata.setting.NumberRange.longsFrom;
 import static io.lograft.metadata.setting.SettingRows.DAY_MS;
 
 /** The settings of consumer groups and their offsets. */
@@ -76,6 +77,11 @@ public final class GroupSettingTable {
             .byDefault("bidirectional")
             .described("In which directions a running group may change its protocol. An upgrade goes from the"
                     + " classic protocol to the consumer protocol, and a downgrade goes back.");
+
+    public static final Setting<Long> STATE_BYTES_MAX = ROWS.broker("max.group.state.bytes", longsFrom(1 << 20))
+            .described(
+                    "How much heap the groups, members and offsets at a coordinator may take before it refuses new groups."
+                            + " The default is a fifth of the heap.");
 
     private GroupSettingTable() {}
 }

@@ -3,6 +3,7 @@ package io.lograft.metadata.setting;
 import static io.lograft.metadata.setting.AllowedValues.list;
 import static io.lograft.metadata.setting.AllowedValues.matching;
 import static io.lograft.metadata.setting.AllowedValues.text;
+import static io.lograft.metadata.setting.NumberRange.ints;
 import static io.lograft.metadata.setting.NumberRange.intsFrom;
 import static io.lograft.metadata.setting.NumberRange.millis;
 import static io.lograft.metadata.setting.Setting.Change.AT_START_AND_ANNOUNCED;
@@ -92,6 +93,25 @@ public final class NetworkSettingTable {
                     "max.connections.per.ip.overrides", text("HOST:COUNT, with commas between them"))
             .described("Overrides max.connections.per.ip for single hosts. Names are resolved when the broker"
                     + " starts.");
+
+    public static final Setting<Integer> PUBLISH_STREAMS_MAX = ROWS.broker(
+                    "max.publish.streams.per.user", ints(1, 10_000_000))
+            .described("How many Publish and PublishBatch streams one user may have open at a broker."
+                    + " The default is 256, plus 8 for each MiB of heap beyond 256 MiB.");
+
+    public static final Setting<Integer> SUBSCRIBE_STREAMS_MAX = ROWS.broker(
+                    "max.subscribe.streams.per.user", ints(1, 10_000_000))
+            .described("How many Subscribe and Work streams one user may have open at a broker."
+                    + " The default is 256, plus 3 for each MiB of heap beyond 256 MiB.");
+
+    public static final Setting<Integer> PUBLISH_CALLS_MAX = ROWS.broker(
+                    "max.publish.calls.per.user", ints(1, 10_000_000))
+            .described("How many PublishOne, Transact and SettleOne calls one user may have open at a broker."
+                    + " The default is 1,000, plus 4 for each MiB of heap beyond 256 MiB.");
+
+    public static final Setting<Integer> FETCH_CALLS_MAX = ROWS.broker("max.fetch.calls.per.user", ints(1, 10_000_000))
+            .described("How many FetchOne, LastSequences and ReceiveOne calls one user may have open at a broker."
+                    + " The default is 64, plus 1 for each MiB of heap beyond 256 MiB.");
 
     public static final Setting<Integer> CONNECTION_RATE_MAX = ROWS.broker(
                     "max.connection.creation.rate", intsFrom(0).adjustedTo(1, Integer.MAX_VALUE))

@@ -92,5 +92,17 @@ public final class RecordSettingTable {
             .byDefault(DAY_MS)
             .described("A partition forgets an idempotent producer that has not written to it for this long.");
 
+    public static final Setting<Duration> PRODUCER_EXPIRY_MIN = ROWS.broker(
+                    "producer.id.expiration.min.ms", millis(1_000, Integer.MAX_VALUE))
+            .byDefault(600_000)
+            .described("A broker that nears max.producer.states forgets idle producers early, but not before this time."
+                    + " Keep it above the delivery timeout of your producers.");
+
+    public static final Setting<Integer> PRODUCER_STATES_MAX = ROWS.broker(
+                    "max.producer.states", ints(100, Integer.MAX_VALUE))
+            .described(
+                    "How many producer states a broker keeps before it slows down clients that create new producers. A"
+                            + " producer has one state in each replica that it wrote to. The default is one for each 2 KiB of heap.");
+
     private RecordSettingTable() {}
 }

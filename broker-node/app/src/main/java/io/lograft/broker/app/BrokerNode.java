@@ -9,6 +9,7 @@ import io.lograft.broker.app.config.HostPort;
 import io.lograft.broker.app.disk.DirectoryLayout;
 import io.lograft.broker.app.disk.DiskReserve;
 import io.lograft.broker.app.disk.LocalDisk;
+import io.lograft.broker.app.listeners.BudgetMeters;
 import io.lograft.broker.app.listeners.Endpoints;
 import io.lograft.broker.app.listeners.KafkaEndpoints;
 import io.lograft.broker.app.listeners.VoterPorts;
@@ -182,6 +183,11 @@ public final class BrokerNode implements AutoCloseable {
         config = reading.config();
         security = new NodeSecurity(config, this::image, WRITE_LOOPS, fatal);
         transport = security.transport();
+        BudgetMeters.register(
+                metrics,
+                transport.admission(),
+                config.storage().log().producerBudget(),
+                config.groups().budget());
         DirectoryLayout.separate(config);
         storages = LogStorages.open(
                 config.brokerId(),
@@ -216,7 +222,8 @@ public final class BrokerNode implements AutoCloseable {
         OwnClients ownClients = new OwnClients(
                 this::ownAddress, security.credentials(), config.operations().rack());
         ReadBudget readBudget = new ReadBudget(transport.admission().budgets());
-        logService = new LogServiceApi(ownClients, transport.admission().budgets(), readBudget, fatal);
+        logService = new LogServiceApi(
+                ownClients, config.simpleApi(), transport.admission().budgets(), readBudget, fatal);
         serviceParts = new NodeServices.Parts(
                 config,
                 new SettingSources(config.brokerId(), reading.settings()),
@@ -313,7 +320,8 @@ public final class BrokerNode implements AutoCloseable {
                 session::image,
                 config.groups().settings(),
                 GroupKinds::create,
-                security::mayRead);
+                security::mayRead,
+                config.groups().budget());
         member.registry().watch(made);
         session.addListener(made::imageChanged);
         return made;

@@ -110,6 +110,9 @@ public final class CoordinatorShard<C extends ShardCore<Q, A>, Q, A> {
     /** Drops the shard's state; no uncommitted decision was answered yet. */
     private void stop(ErrorCode code, String message) {
         state = State.FOLLOWING;
+        if (core != null) {
+            core.dropped();
+        }
         core = null;
         if (inbox != null) {
             inbox.isCurrent = false;

@@ -30,6 +30,9 @@ public interface ShardCore<Q, A> {
 
     void tick(ShardTurn<A> turn);
 
+    /** The shard makes no more use of this core. */
+    default void dropped() {}
+
     /** When {@link #tick} is due; Long.MAX_VALUE for never. */
     long nextDeadlineMs();
 

@@ -16,7 +16,11 @@ import java.util.function.Predicate;
 
 /** The committed offsets of all groups of a shard. Owned by: the shard's loop. */
 final class CommittedOffsets {
+    private static final int GROUP_BYTES = 300;
+    private static final int OFFSET_BYTES = 180;
+
     private final Map<String, SortedMap<PartitionId, Kept>> byGroup = new HashMap<>();
+    private long offsetBytes;
 
     /** {@code decidedMs} is monotonic, Long.MIN_VALUE for a commit that another coordinator decided. */
     record Kept(CommittedOffset committed, long decidedMs) {
@@ -26,7 +30,29 @@ final class CommittedOffsets {
         }
     }
 
+    /** An estimate of the heap that they take. */
+    long sizeBytes() {
+        return offsetBytes + (long) GROUP_BYTES * byGroup.size();
+    }
+
+    /** True if the commit has a new partition, or longer metadata. */
+    boolean growsBy(GroupRequest.CommitOffsets commit) {
+        return commit.offsets().stream()
+                .anyMatch(offset -> sizeOf(offset.metadata()) > sizeOf(commit.groupId(), offset.partition()));
+    }
+
+    private int sizeOf(String groupId, PartitionId partition) {
+        Kept kept = kept(groupId).get(partition);
+        return kept == null ? 0 : sizeOf(kept.committed().metadata());
+    }
+
+    private static int sizeOf(String metadata) {
+        return OFFSET_BYTES + metadata.length();
+    }
+
     void replay(Offset record, long decidedMs) {
+        offsetBytes += record.committed().map(now -> sizeOf(now.metadata())).orElse(0)
+                - sizeOf(record.groupId(), record.partition());
         if (record.committed().isPresent()) {
             byGroup.computeIfAbsent(record.groupId(), id -> new TreeMap<>())
                     .put(record.partition(), new Kept(record.committed().get(), decidedMs));

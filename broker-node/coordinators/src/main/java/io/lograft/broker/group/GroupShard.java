@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
  */
 public final class GroupShard {
     private static final int GROUP_ID_LENGTH_MAX = 249;
+    private static final int GROUP_BYTES = 1_000;
 
     private final GroupSettings settings;
     private final GroupFactory factory;
@@ -41,6 +42,7 @@ public final class GroupShard {
     private final TransactionMarkers markers = new TransactionMarkers(pending);
     private final OutputTopics outputs = new OutputTopics();
     private final HeldRequests held = new HeldRequests(pending);
+    private final MemberSizes memberSizes = new MemberSizes();
     private final GroupExpiry expiry;
     private final GroupMigration migration;
     private final GroupViews views;
@@ -74,6 +76,7 @@ public final class GroupShard {
 
     private void replay(GroupRecord record, long decidedMs) {
         expiry.noteRecord(record, decidedMs);
+        memberSizes.replay(record);
         switch (record) {
             case ClassicGroup classic ->
                 groupOf(classic.groupId(), GroupKind.CLASSIC).replay(classic);
@@ -121,6 +124,28 @@ public final class GroupShard {
                         ErrorCode.INVALID_GROUP_ID,
                         "a group id has 1 to " + GROUP_ID_LENGTH_MAX + " characters, this one " + groupId.length()))
                 : Optional.empty();
+    }
+
+    /** An estimate of the heap that the groups, their members and their offsets take. */
+    public long sizeBytes() {
+        return (long) GROUP_BYTES * groups.size() + memberSizes.sizeBytes() + offsets.sizeBytes();
+    }
+
+    public GroupGrowth growthBy(GroupRequest request) {
+        boolean adds = switch (request) {
+            case CommitOffsets commit -> offsets.growsBy(commit);
+            case GroupRequest.CommitInTransaction commit -> offsets.growsBy(commit.commit());
+            case GroupRequest.Join join -> join.identity().memberId().isEmpty();
+            case GroupRequest.ConsumerHeartbeat heartbeat -> heartbeat.memberEpoch() == 0;
+            case GroupRequest.ShareHeartbeat heartbeat -> heartbeat.memberEpoch() == 0;
+            case GroupRequest.ChangeShareGroup change ->
+                change.step() == GroupRequest.ChangeShareGroup.Step.CREATE && !isShareGroup(change.groupId());
+            default -> false;
+        };
+        if (!adds) {
+            return GroupGrowth.NONE;
+        }
+        return views.exists(request.groupId()) ? GroupGrowth.MEMBER_OR_OFFSET : GroupGrowth.NEW_GROUP;
     }
 
     /** Decides about a request. */

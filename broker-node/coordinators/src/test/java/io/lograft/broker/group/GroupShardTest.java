@@ -596,4 +596,16 @@ class GroupShardTest {
         load();
         assertThat(((GroupReply.Offsets) ask(new FetchOffsets("h"))).offsets()).hasSize(1);
     }
+
+    @Test
+    void onlyNewMembersAndOffsetsAddToTheSize() {
+        commitFromOutside("other", orders(0, 1));
+        long before = shard.sizeBytes();
+        heartbeat("third", "m", 0);
+        assertThat(shard.sizeBytes()).isGreaterThan(before);
+        assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(0, 2)))))
+                .isEqualTo(GroupGrowth.NONE);
+        assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(1, 2)))))
+                .isEqualTo(GroupGrowth.MEMBER_OR_OFFSET);
+    }
 }

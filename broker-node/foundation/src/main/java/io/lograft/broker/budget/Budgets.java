@@ -29,7 +29,13 @@ public record Budgets(
     /** A tenant's share of this has room for a request of the greatest size, however small the heap is. */
     private static final long ONE_REQUEST_BYTES = 23 << 20;
 
-    private static final int WATCHES_MAX = 10_000;
+    private static final int WATCHES_MIN = 10_000;
+    private static final int HEAP_BYTES_PER_WATCH = 48 << 10;
+
+    /** One user's share has a watch for each connection that the heap allows. */
+    public static long watchesOfHeap(long heapBytes) {
+        return Math.max(WATCHES_MIN, heapBytes / HEAP_BYTES_PER_WATCH);
+    }
 
     public static Budgets ofThisProcess() {
         return ofHeap(Runtime.getRuntime().maxMemory());
@@ -41,7 +47,7 @@ public record Budgets(
                 new Pool(MemoryUse.ORDINARY_REQUESTS.bytesOf(heapBytes)),
                 new Pool(Math.max(ONE_REQUEST_BYTES, MemoryUse.LARGE_REQUESTS.bytesOf(heapBytes))),
                 new Pool(MemoryUse.RESPONSES.bytesOf(heapBytes)),
-                new Pool(WATCHES_MAX),
+                new Pool(watchesOfHeap(heapBytes)),
                 new Pool(Math.max(ONE_REQUEST_BYTES, MemoryUse.QUEUED_REQUESTS.bytesOf(heapBytes))),
                 new Pool(MemoryUse.READING.bytesOf(heapBytes)),
                 new Pool(MemoryUse.HTTP_RESPONSES.bytesOf(heapBytes)),

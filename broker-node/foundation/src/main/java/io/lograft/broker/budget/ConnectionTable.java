@@ -28,6 +28,10 @@ public final class ConnectionTable<C> {
     /** An address may have so many new connections whatever its limit is, because a broker may share the address. */
     static final int NEW_OF_ADDRESS_MIN = 16;
 
+    private static final int PAUSE_MS = 10;
+    private static final int PAUSE_MS_PER_SIGN_IN = 20;
+    private static final int SAVED_PAUSE_MS_PER_PLACE = 2;
+
     /** A connection that has to be closed. */
     public record Closing<C>(C connection, Limit limit, String why) {}
 
@@ -37,6 +41,7 @@ public final class ConnectionTable<C> {
     private final ConnectionLimits limits;
     private final PendingConnections<C> pending = new PendingConnections<>();
     private final PendingConnections<C> http = new PendingConnections<>();
+    private final PendingConnections<C> registry = new PendingConnections<>();
     private final Map<C, Client> clients = new HashMap<>();
     private final Map<String, Integer> countByAddress = new HashMap<>();
     private final Map<Tenant, SequencedSet<C>> byTenant = new HashMap<>();
@@ -45,10 +50,34 @@ public final class ConnectionTable<C> {
     private final PendingConnections<C> unverified = new PendingConnections<>();
 
     private final Set<C> carried = new HashSet<>();
+    /** For how long the ports may still pause. */
+    private int pauseCreditMs;
 
     public ConnectionTable(ConnectionConfig config, ConnectionLimits limits) {
         this.config = config;
         this.limits = limits;
+        this.pauseCreditMs = pauseCreditMsMax();
+    }
+
+    private int pauseCreditMsMax() {
+        return SAVED_PAUSE_MS_PER_PLACE * limits.newMax();
+    }
+
+    private int pendingMax() {
+        return Math.clamp(limits.descriptors() - settledDescriptors(), 1, limits.newMax());
+    }
+
+    /**
+     * How long a port should leave new connections in the kernel's queue before it asks again. In a fleet that connects at
+     * once, they would displace those that are about to sign in. Only sign-ins earn such pauses, so silent connections
+     * cannot hold a port up for long.
+     */
+    public int takeAcceptPauseMs() {
+        if (pending.size() <= pendingMax() / 2 || pauseCreditMs < PAUSE_MS) {
+            return 0;
+        }
+        pauseCreditMs -= PAUSE_MS;
+        return PAUSE_MS;
     }
 
     /** A connection to a port that brokers use too. Returns the connections that make room for it. */
@@ -58,7 +87,7 @@ public final class ConnectionTable<C> {
         if (pending.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
             closings.add(tooManyOf(address, pending.evictOf(address)));
         }
-        while (pending.size() > Math.clamp(limits.descriptors() - settledDescriptors(), 1, limits.newMax())) {
+        while (pending.size() > pendingMax()) {
             closings.add(new Closing<>(
                     pending.evict(),
                     Limit.NEW_CONNECTIONS,
@@ -76,15 +105,25 @@ public final class ConnectionTable<C> {
 
     /** A connection to the HTTP port, where requests are short and connections never sign in. */
     public List<Closing<C>> arriveForHttp(C connection, String address) {
-        http.add(connection, address);
-        if (http.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
-            return List.of(tooManyOf(address, http.evictOf(address)));
+        return arriveAmong(http, limits.httpMax(), Limit.HTTP_CONNECTIONS, connection, address);
+    }
+
+    /** A connection to the schema registry. It takes a descriptor from those of clients, and none from probes. */
+    public List<Closing<C>> arriveForRegistry(C connection, String address) {
+        long left = limits.descriptors() - limits.reserve() - settledDescriptors() + registry.size();
+        int countMax = (int) Math.min(limits.registryMax(), Math.max(NEW_OF_ADDRESS_MIN, left));
+        return arriveAmong(registry, countMax, Limit.REGISTRY_CONNECTIONS, connection, address);
+    }
+
+    private List<Closing<C>> arriveAmong(
+            PendingConnections<C> open, int countMax, Limit limit, C connection, String address) {
+        open.add(connection, address);
+        if (open.sizeOf(address) > Math.max(NEW_OF_ADDRESS_MIN, config.maxOf(address))) {
+            return List.of(tooManyOf(address, open.evictOf(address)));
         }
-        return http.size() > limits.httpMax()
+        return open.size() > countMax
                 ? List.of(new Closing<>(
-                        http.evict(),
-                        Limit.HTTP_CONNECTIONS,
-                        "closed the oldest of more than " + limits.httpMax() + " HTTP connections"))
+                        open.evict(), limit, "closed the oldest of more than " + countMax + " HTTP connections"))
                 : List.of();
     }
 
@@ -105,6 +144,7 @@ public final class ConnectionTable<C> {
         }
         pending.remove(connection);
         displaced.ifPresent(this::remove);
+        pauseCreditMs = Math.min(pauseCreditMsMax(), pauseCreditMs + PAUSE_MS_PER_SIGN_IN);
         clients.put(connection, new Client(address, tenant));
         countByAddress.merge(address, 1, Integer::sum);
         byTenant.computeIfAbsent(tenant, first -> new LinkedHashSet<>()).add(connection);
@@ -168,6 +208,7 @@ public final class ConnectionTable<C> {
             unverified.remove(connection);
             return pending.remove(connection)
                     || http.remove(connection)
+                    || registry.remove(connection)
                     || brokers.remove(connection)
                     || carried.remove(connection);
         }
@@ -178,7 +219,10 @@ public final class ConnectionTable<C> {
     }
 
     private long settledDescriptors() {
-        return clients.size() + brokers.size() + (ConnectionLimits.CARRIED_DESCRIPTORS - 1L) * carried.size();
+        return clients.size()
+                + brokers.size()
+                + registry.size()
+                + (ConnectionLimits.CARRIED_DESCRIPTORS - 1L) * carried.size();
     }
 
     private Closing<C> tooManyOf(String address, C connection) {
@@ -192,6 +236,6 @@ public final class ConnectionTable<C> {
     public record Census(int clients, int brokers, int notSignedIn, int http) {}
 
     public Census census() {
-        return new Census(clients.size(), brokers.size(), pending.size(), http.size());
+        return new Census(clients.size(), brokers.size(), pending.size(), http.size() + registry.size());
     }
 }

@@ -1,6 +1,8 @@
 package io.lograft.broker.budget;
 
+import io.lograft.metadata.setting.GroupSettingTable;
 import io.lograft.metadata.setting.NetworkSettingTable;
+import io.lograft.metadata.setting.RecordSettingTable;
 
 /** A reason for which a broker refuses or ends a connection or a call. */
 public enum Limit {
@@ -22,7 +24,11 @@ public enum Limit {
     PUBLISH_STREAMS("publish-streams"),
     FETCH_CALLS("fetch-calls"),
     SUBSCRIBE_STREAMS("subscribe-streams"),
-    READ_MEMORY("read-memory");
+    READ_MEMORY("read-memory"),
+    REGISTRY_CONNECTIONS("registry-connections"),
+    GROUP_STATE(GroupSettingTable.STATE_BYTES_MAX.key()),
+    PRODUCER_STATES(RecordSettingTable.PRODUCER_STATES_MAX.key()),
+    PRODUCER_OVERFLOW("producer-overflow");
 
     private final String label;
 

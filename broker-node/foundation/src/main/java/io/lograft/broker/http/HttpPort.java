@@ -1,13 +1,16 @@
 package io.lograft.broker.http;
 
 import io.lograft.broker.transport.BrokerTls;
+import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.GrpcTransport;
 import io.lograft.broker.transport.ServerPort;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 
 /** The HTTP port of a broker. It takes TLS and plaintext alike, so that probes need no certificate. */
 public final class HttpPort implements AutoCloseable {
@@ -17,20 +20,22 @@ public final class HttpPort implements AutoCloseable {
      * Listens from now on.
      *
      * @param threads start each handler at once, so that a slow one holds up no probe
+     * @param admitting chooses the limit under which connections count
      */
     public HttpPort(
             GrpcTransport transport,
             Optional<BrokerTls> tls,
             InetSocketAddress address,
             Routes routes,
-            Executor threads)
+            Executor threads,
+            BiConsumer<ConnectionAdmission, Channel> admitting)
             throws IOException {
         port = new ServerPort(transport.httpServer(), address, connection -> {
             // A client such as netcat ends its half of the connection, and then waits for the response.
             connection.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             tls.ifPresent(present -> connection.pipeline().addLast(present.forHttp()));
             HttpConnection.serve(connection, routes, threads);
-            transport.admission().acceptHttp(connection);
+            admitting.accept(transport.admission(), connection);
         });
     }
 

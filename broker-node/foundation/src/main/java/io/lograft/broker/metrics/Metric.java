@@ -535,6 +535,23 @@ public enum Metric {
             Type.GAUGE,
             "lograft_connections_limit",
             "How many connections of clients this broker accepts."),
+    PRODUCER_STATES(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_producer_states",
+            "The producers that this broker remembers, counted once for each replica that they wrote to."),
+    PRODUCER_STATES_LIMIT(
+            Section.LIMITS, Type.GAUGE, "lograft_producer_states_limit", "The value of `max.producer.states`."),
+    GROUP_STATE_BYTES(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_coordinated_groups_bytes",
+            "The estimated heap of the groups, members and offsets that this broker coordinates."),
+    GROUP_STATE_LIMIT(
+            Section.LIMITS,
+            Type.GAUGE,
+            "lograft_coordinated_groups_limit_bytes",
+            "The value of `max.group.state.bytes`."),
     LIMIT_REFUSALS(
             Section.LIMITS,
             Type.COUNTER,

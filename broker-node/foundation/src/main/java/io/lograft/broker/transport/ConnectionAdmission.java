@@ -98,7 +98,7 @@ public final class ConnectionAdmission {
         return Optional.ofNullable(grpcPermits.get(List.of(remote, local)));
     }
 
-    /** On the connection's loop, before it is read; the same for the next two. */
+    /** On the connection's loop, before it is read; the same for the next three. */
     void acceptGrpc(Channel connection) {
         ConnectionPermit permit = permit(connection);
         List<SocketAddress> ends = List.of(connection.remoteAddress(), connection.localAddress());
@@ -117,6 +117,11 @@ public final class ConnectionAdmission {
     public void acceptHttp(Channel connection) {
         ConnectionPermit permit = permit(connection);
         decide(all -> all.arriveForHttp(permit, permit.address())).forEach(this::close);
+    }
+
+    public void acceptRegistry(Channel connection) {
+        ConnectionPermit permit = permit(connection);
+        decide(all -> all.arriveForRegistry(permit, permit.address())).forEach(this::close);
     }
 
     private ConnectionPermit permit(Channel connection) {
@@ -197,18 +202,34 @@ public final class ConnectionAdmission {
 
     /** For the pipeline of a listening socket: leaves connections in the kernel's queue while they come too fast. */
     public ChannelHandler pacing() {
+        return pacing(pace);
+    }
+
+    /** The same without the configured rate, which must not hold up brokers. */
+    ChannelHandler grpcPacing() {
+        return pacing(new AcceptPace(ConnectionConfig.UNLIMITED));
+    }
+
+    private ChannelHandler pacing(AcceptPace rate) {
         return new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext port, Object accepted) {
-                long pauseMs = pace.pauseMs(
+                long pauseMs = rate.pauseMs(
                         TimeUnit.NANOSECONDS.toMillis(port.executor().ticker().nanoTime()));
-                if (pauseMs > 0) {
-                    port.channel().config().setAutoRead(false);
-                    port.executor()
-                            .schedule(() -> port.channel().config().setAutoRead(true), pauseMs, TimeUnit.MILLISECONDS);
+                // Connections that were accepted together may still come after a pause has begun.
+                if (port.channel().config().isAutoRead()) {
+                    pause(port, pauseMs);
                 }
                 port.fireChannelRead(accepted);
             }
         };
+    }
+
+    private void pause(ChannelHandlerContext port, long forRateMs) {
+        long pauseMs = forRateMs > 0 ? forRateMs : decide(ConnectionTable::takeAcceptPauseMs);
+        port.channel().config().setAutoRead(pauseMs == 0);
+        if (pauseMs > 0) {
+            port.executor().schedule(() -> pause(port, 0), pauseMs, TimeUnit.MILLISECONDS);
+        }
     }
 }

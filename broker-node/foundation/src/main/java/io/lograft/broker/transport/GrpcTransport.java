@@ -155,8 +155,8 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
 
     /** A builder for a server that listens at the address. */
     public NettyServerBuilder server(InetSocketAddress address) {
-        NettyServerBuilder builder =
-                Http2Tuning.applyTo(NettyServerBuilder.forAddress(address), serverSockets, this::admitOnceRegistered);
+        NettyServerBuilder builder = Http2Tuning.applyTo(
+                NettyServerBuilder.forAddress(address), this::pacedSocket, this::admitOnceRegistered);
         Duration idleMax = admission.config().idleMax();
         if (idleMax.isPositive()) {
             builder.maxConnectionIdle(idleMax.toMillis(), TimeUnit.MILLISECONDS);
@@ -171,6 +171,12 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
+    }
+
+    private ServerChannel pacedSocket() {
+        ServerChannel listening = serverSockets.newChannel();
+        listening.pipeline().addLast(admission.grpcPacing());
+        return listening;
     }
 
     private void admitOnceRegistered(Channel accepted) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ConnectionTableTest {
@@ -150,5 +151,31 @@ final class ConnectionTableTest {
         AcceptPace pace = new AcceptPace(2);
         assertThat(List.of(pace.pauseMs(0), pace.pauseMs(300), pace.pauseMs(1_000)))
                 .containsExactly(0L, 700L, 0L);
+    }
+
+    @Test
+    void aCrowdedPortPausesOnlyWhileClientsSignIn() {
+        assertThat(table.takeAcceptPauseMs()).isZero();
+        for (int i = 0; i < 40; i++) {
+            table.arrive("c" + i, HERE);
+        }
+        assertThat(IntStream.generate(table::takeAcceptPauseMs).limit(100).sum())
+                .isEqualTo(100);
+        table.signIn("c0", HERE, new Tenant("fleet"));
+        assertThat(IntStream.generate(table::takeAcceptPauseMs).limit(100).sum())
+                .isEqualTo(20);
+    }
+
+    @Test
+    void serializersDisplaceNeitherProbesNorEachOther() {
+        table = new ConnectionTable<>(
+                ConnectionConfig.DEFAULT, ConnectionLimits.of(15_000, 1 << 30, ConnectionConfig.UNLIMITED));
+        table.arriveForHttp("probe", HERE);
+        for (int i = 0; i < 2_048; i++) {
+            assertThat(table.arriveForRegistry("s" + i, HERE)).isEmpty();
+        }
+        assertThat(table.arriveForRegistry("more", HERE))
+                .extracting(Closing::connection)
+                .containsExactly("s0");
     }
 }

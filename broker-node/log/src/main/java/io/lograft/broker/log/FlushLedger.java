@@ -121,19 +121,20 @@ final class FlushLedger {
     }
 
     /** The active segment grows; takes a snapshot within it from time to time. */
-    void grows(Segment active, ProducerStates producers, int lastEpoch) throws IOException {
+    void grows(Segment active, BudgetedProducers producers, int lastEpoch) throws IOException {
         if (partialBase != active.baseOffset()) {
             partialBase = active.baseOffset();
             nextPartialBytes = (long) active.sizeBytes() + PARTIAL_BYTES;
         }
-        if (active.sizeBytes() < nextPartialBytes) {
+        if (active.sizeBytes() < nextPartialBytes && !producers.needsSnapshot()) {
             return;
         }
         listPartials();
         int count = partials.size() + snapshots.size();
         if (count < PARTIAL_SNAPSHOTS_MAX) {
             active.seal();
-            byte[] content = encode(active, producers, lastEpoch);
+            byte[] content = encode(active, producers.states(), lastEpoch);
+            producers.snapshotTaken();
             snapshots.add(new Snapshot(active.nextOffset(), ByteBuffer.wrap(content), true));
             int distance = PARTIAL_BYTES << Math.clamp(count - 1, 0, PARTIAL_DOUBLINGS_MAX);
             nextPartialBytes = active.sizeBytes() + Math.max(distance, (long) content.length * BYTES_PER_SNAPSHOT_BYTE);

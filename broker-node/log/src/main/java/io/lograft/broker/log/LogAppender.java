@@ -119,7 +119,7 @@ final class LogAppender {
                 || active.isOlderThan(contents.config().rollAgeMs(), nowMs)) {
             contents.roll();
         }
-        ledger.grows(contents.active(), contents.producers(), contents.epochs().lastEpoch());
+        ledger.grows(contents.active(), contents.budgeted(), contents.epochs().lastEpoch());
     }
 
     /** True where the log is empty and starts within the first batch: some of its records were deleted. */

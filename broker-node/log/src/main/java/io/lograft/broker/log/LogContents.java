@@ -24,7 +24,7 @@ final class LogContents {
     private final Tail tail;
     private LogConfig config;
     private LogView.Sealed sealed;
-    private ProducerStates producers;
+    private BudgetedProducers budgeted;
     private EpochHistory epochs;
     private RemoteSpan remote = RemoteSpan.NONE;
     private FlushMode flushMode;
@@ -36,11 +36,11 @@ final class LogContents {
         this.config = config;
         this.flushMode = opened.metadata().flushMode();
         this.segments = new ArrayList<>(opened.segments());
-        this.start = new LogStart(files, opened);
+        this.start = new LogStart(files, opened, config.producerBudget());
         this.epochs = opened.epochs();
-        this.producers = opened.producers();
         this.tail = new Tail(config.tail());
         this.ledger = new FlushLedger(files, new JournalLink(files, id), active(), opened.writtenEpochs());
+        this.budgeted = new BudgetedProducers(files.directory(), config.producerBudget(), opened.producers());
         segmentsChanged();
         publish();
     }
@@ -72,13 +72,17 @@ final class LogContents {
     }
 
     ProducerStates producers() {
-        return producers;
+        return budgeted.states();
+    }
+
+    BudgetedProducers budgeted() {
+        return budgeted;
     }
 
     /** See {@link PartitionLog#producersBelow}. */
     List<ProducerStates.Entry> producersBelow(long offset) throws IOException {
-        if (!producers.hasTransactions()) {
-            return producers.entriesBelow(offset);
+        if (!producers().hasTransactions()) {
+            return producers().entriesBelow(offset);
         }
         SegmentView segment = LogReplay.viewOf(segments, offset);
         boolean isWithin = offset > segment.baseOffset() && offset < segment.nextOffset();
@@ -88,8 +92,8 @@ final class LogContents {
                 .max()
                 .orElseThrow();
         return ProducerStates.withoutOpenTransactions(
-                ProducerReplay.statesAt(files, segments, end, appendedMs).entries().stream()
-                        .filter(entry -> producers.knows(entry.producerId()))
+                ProducerReplay.statesAt(files, segments, config.producerBudget(), end, appendedMs).entries().stream()
+                        .filter(entry -> producers().knows(entry.producerId()))
                         .toList());
     }
 
@@ -119,10 +123,11 @@ final class LogContents {
         active().note(header, config.indexIntervalBytes());
         epochs = epochs.appended(header.leaderEpoch(), header.baseOffset());
         if (header.isControl()) {
-            producers.controlAppended(batches, position, nowMs).ifPresent(active()::aborted);
+            producers().controlAppended(batches, position, nowMs).ifPresent(active()::aborted);
         } else {
-            producers.appended(header, nowMs);
+            producers().appended(header, nowMs);
         }
+        budgeted.added(nowMs);
     }
 
     void roll() throws IOException {
@@ -130,7 +135,7 @@ final class LogContents {
         full.cutRemainsOfFailure();
         full.seal();
         segments.add(Segment.create(files, full.nextOffset()));
-        ledger.sealed(full, producers, epochs.lastEpoch());
+        ledger.sealed(full, producers(), epochs.lastEpoch());
         segmentsChanged();
     }
 
@@ -138,7 +143,7 @@ final class LogContents {
     void startWithin(Segment first, EpochHistory firstEpoch, BatchHeader batch, long nowMs) throws IOException {
         segments.set(0, first).close();
         epochs = firstEpoch;
-        producers.appended(batch, nowMs);
+        producers().appended(batch, nowMs);
         publish();
     }
 
@@ -187,7 +192,8 @@ final class LogContents {
     /** Sets the epochs and producers that are left after a truncation. */
     void replaceHistory(EpochHistory newEpochs, ProducerStates newProducers) {
         epochs = newEpochs;
-        producers = newProducers;
+        budgeted.close();
+        budgeted = new BudgetedProducers(files.directory(), config.producerBudget(), newProducers);
     }
 
     void reconfigure(LogConfig newer) {

@@ -160,7 +160,7 @@ final class LogRecovery {
      * reused.
      */
     private Opened startOver(long end) throws IOException {
-        ProducerStates producers = ProducerReplay.statesAt(files, segments, end, nowMs);
+        ProducerStates producers = ProducerReplay.statesAt(files, segments, config.producerBudget(), end, nowMs);
         files.recordLostProducers();
         files.beginStartOver(known.logStartOffset(), ProducerStates.withoutOpenTransactions(producers.entries()));
         files.finishStartOver(known.logStartOffset(), segments);
@@ -338,8 +338,8 @@ final class LogRecovery {
             files.writeEpochs(epochs);
             inFile = epochs;
         }
-        ProducerStates producers =
-                new TransactionRecovery(files, segments, snapshots, nowMs).run(known.highWatermark());
+        ProducerStates producers = new TransactionRecovery(files, segments, snapshots, config.producerBudget(), nowMs)
+                .run(known.highWatermark());
         summarizeRebuilt();
         snapshots.deleteOutdated(start, trustedTo, segments);
         long recorded = Math.min(Math.min(start, known.logStartOffset()), truncationPoint.orElse(Long.MAX_VALUE));

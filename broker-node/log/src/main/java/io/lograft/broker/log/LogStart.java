@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.budget.ProducerBudget;
 import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.ProducerSnapshot;
@@ -13,6 +14,7 @@ import java.util.List;
  */
 final class LogStart {
     private final PartitionFiles files;
+    private final ProducerBudget producerBudget;
     private long offset;
     private long recorded;
     private boolean hasTruncationPoint;
@@ -21,8 +23,9 @@ final class LogStart {
 
     private boolean hasLostProducers;
 
-    LogStart(PartitionFiles files, LogRecovery.Opened opened) throws IOException {
+    LogStart(PartitionFiles files, LogRecovery.Opened opened, ProducerBudget producerBudget) throws IOException {
         this.files = files;
+        this.producerBudget = producerBudget;
         this.offset = opened.logStartOffset();
         this.recorded = opened.recordedLogStart();
         this.hasTruncationPoint = opened.hasTruncationPoint();
@@ -91,7 +94,7 @@ final class LogStart {
         try {
             if (!ledger.keepSnapshot(base)) {
                 long nowMs = segments.getFirst().retained().lastAppendMs();
-                ProducerStates known = ProducerReplay.statesAt(files, segments, base, nowMs);
+                ProducerStates known = ProducerReplay.statesAt(files, segments, producerBudget, base, nowMs);
                 files.writeSnapshot(base, ProducerSnapshot.encode(known.entries()));
             }
             return true;

@@ -52,7 +52,10 @@ final class LogTruncation {
         contents.active().truncateTo(end, contents.config().indexIntervalBytes());
         ledger.forget(contents.active());
         start.moveTo(Math.min(start.offset(), end));
-        ProducerStates producers = ProducerReplay.statesAt(files, contents.segments(), end, nowMs);
+        // The states that are replaced must not crowd out those of the replay.
+        contents.budgeted().close();
+        ProducerStates producers = ProducerReplay.statesAt(
+                files, contents.segments(), contents.config().producerBudget(), end, nowMs);
         producers.takeEndedTransactions(contents.producers(), end);
         contents.replaceHistory(contents.epochs().truncatedTo(end), producers);
         contents.segmentsChanged();

@@ -1,5 +1,7 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.budget.ProducerBudget;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.invariant.Check;
 import io.lograft.broker.log.compact.CompactionCheckpoint;
 import io.lograft.broker.log.compact.CompactionPolicy;
@@ -19,6 +21,7 @@ import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import io.lograft.record.BatchHeader;
+import io.lograft.record.NamedProducerId;
 import io.lograft.record.SentSequences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The log of one partition replica, as other packages see it. The work is done by {@link LogAppender}, {@link
@@ -325,8 +329,25 @@ public final class PartitionLog {
      * the next retry for new: only for a time that is to be trusted.
      */
     public void expireProducers(long nowMs) {
-        contents.producers().expire(nowMs - contents.config().producerExpiry().toMillis());
-        contents.producers().expireSurplus(nowMs);
+        contents.budgeted().expire(contents.config().producerExpiry().toMillis(), nowMs);
+    }
+
+    /** This log's part of the broker's budget for producers. A truncation replaces it. */
+    public ProducerBudget.Account producerAccount() {
+        return contents.budgeted().account();
+    }
+
+    /** Why the leader cannot remember the producer of a client's batch now. Empty for a producer that it knows. */
+    public Optional<String> refusalOfProducer(BatchHeader batch, Supplier<Tenant> tenant, String clientId, long nowMs) {
+        if (!batch.hasProducer() || contents.producers().knows(batch.producerId())) {
+            return Optional.empty();
+        }
+        producerAccount().lead();
+        ProducerBudget.Promise promise =
+                NamedProducerId.isLasting(batch.producerId(), batch.producerEpoch(), batch.lastSequence())
+                        ? ProducerBudget.Promise.UNTIL_EXPIRY
+                        : ProducerBudget.Promise.WHILE_IT_RETRIES;
+        return contents.config().producerBudget().refusal(tenant.get(), clientId, promise, nowMs);
     }
 
     /** True if {@link #tick} may wait for the disk now. */
@@ -511,6 +532,7 @@ public final class PartitionLog {
     }
 
     private void close() throws IOException {
+        contents.budgeted().close();
         ledger.closeUnforced();
         for (Segment segment : contents.segments()) {
             segment.close();

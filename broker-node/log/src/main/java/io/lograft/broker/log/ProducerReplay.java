@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.budget.ProducerBudget;
 import io.lograft.broker.log.state.AbortedTransaction;
 import io.lograft.broker.log.state.ProducerStates;
 import java.io.IOException;
@@ -14,27 +15,32 @@ import java.util.Optional;
 final class ProducerReplay {
     private final List<Segment> segments;
     private final long nowMs;
-    private final ProducerStates producers;
+    private final String name;
+    private final ProducerBudget budget;
+    private final ProducerStates producers = new ProducerStates();
     private long offset;
 
-    private ProducerReplay(List<Segment> segments, long nowMs, List<ProducerStates.Entry> known, long offset) {
+    private ProducerReplay(String name, List<Segment> segments, ProducerBudget budget, long nowMs) {
+        this.name = name;
         this.segments = segments;
+        this.budget = budget;
         this.nowMs = nowMs;
-        this.producers = ProducerStates.of(known);
-        this.offset = offset;
     }
 
     /** The producer states at an offset. */
-    static ProducerStates statesAt(PartitionFiles files, List<Segment> segments, long offset, long nowMs)
+    static ProducerStates statesAt(
+            PartitionFiles files, List<Segment> segments, ProducerBudget budget, long offset, long nowMs)
             throws IOException {
-        ProducerReplay replay = before(files, segments, offset, nowMs);
+        ProducerReplay replay = before(files, segments, budget, offset, nowMs);
         replay.advanceTo(offset);
         return replay.producers;
     }
 
     /** Stands at the newest usable snapshot that is not above the offset, or else at the first segment. */
-    static ProducerReplay before(PartitionFiles files, List<Segment> segments, long offset, long nowMs)
+    static ProducerReplay before(
+            PartitionFiles files, List<Segment> segments, ProducerBudget budget, long offset, long nowMs)
             throws IOException {
+        ProducerReplay replay = new ProducerReplay(files.directory(), segments, budget, nowMs);
         SnapshotFiles snapshots = SnapshotFiles.list(files);
         long first = segments.getFirst().baseOffset();
         for (long at : snapshots.newestFirst(first, offset)) {
@@ -44,14 +50,28 @@ final class ProducerReplay {
             }
             boolean hasOpen = known.get().stream().anyMatch(ProducerStates.Entry::isOpen);
             if (!hasOpen || !mayLackMarkersFrom(files, at)) {
-                return new ProducerReplay(segments, nowMs, known.get(), at);
+                return replay.from(known.get(), at);
             }
             // The transaction would stay open for ever. From the first segment on, its remaining batches open it.
             if (at == first) {
-                return new ProducerReplay(segments, nowMs, ProducerStates.withoutOpenTransactions(known.get()), at);
+                return replay.from(ProducerStates.withoutOpenTransactions(known.get()), at);
             }
         }
-        return new ProducerReplay(segments, nowMs, List.of(), first);
+        return replay.from(List.of(), first);
+    }
+
+    private ProducerReplay from(List<ProducerStates.Entry> known, long at) {
+        try (BudgetedProducers budgeted = new BudgetedProducers(name, budget, producers)) {
+            for (ProducerStates.Entry entry : known) {
+                // A producer is judged by its last entry, so nothing is dropped between two of its entries.
+                if (!producers.knows(entry.producerId())) {
+                    budgeted.added(nowMs);
+                }
+                producers.restore(entry);
+            }
+        }
+        offset = at;
+        return this;
     }
 
     private static boolean mayLackMarkersFrom(PartitionFiles files, long offset) throws IOException {
@@ -63,14 +83,17 @@ final class ProducerReplay {
     /** Applies the batches that begin below an offset; returns the transactions that their markers abort. */
     List<AbortedTransaction> advanceTo(long end) throws IOException {
         List<AbortedTransaction> aborts = new ArrayList<>();
-        LogReplay.forEachBatch(segments, offset, end, (scanner, file) -> {
-            if (scanner.header().isControl()) {
-                scanner.requireChecksum();
-                producers.controlAppended(scanner.bytes(), 0, nowMs).ifPresent(aborts::add);
-            } else {
-                producers.appended(scanner.header(), nowMs);
-            }
-        });
+        try (BudgetedProducers budgeted = new BudgetedProducers(name, budget, producers)) {
+            LogReplay.forEachBatch(segments, offset, end, (scanner, file) -> {
+                if (scanner.header().isControl()) {
+                    scanner.requireChecksum();
+                    producers.controlAppended(scanner.bytes(), 0, nowMs).ifPresent(aborts::add);
+                } else {
+                    producers.appended(scanner.header(), nowMs);
+                }
+                budgeted.added(nowMs);
+            });
+        }
         offset = Math.max(offset, end);
         return aborts;
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.log;
 
+import io.lograft.broker.budget.ProducerBudget;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.state.AbortIndex;
 import io.lograft.broker.log.state.AbortedTransaction;
@@ -19,21 +20,24 @@ final class TransactionRecovery {
     private final PartitionFiles files;
     private final List<Segment> segments;
     private final SnapshotFiles snapshots;
+    private final ProducerBudget budget;
     private final long nowMs;
     /** The replay of the last gap, which the next segment's may continue; null before the first. */
     private ProducerReplay gaps;
 
-    TransactionRecovery(PartitionFiles files, List<Segment> segments, SnapshotFiles snapshots, long nowMs) {
+    TransactionRecovery(
+            PartitionFiles files, List<Segment> segments, SnapshotFiles snapshots, ProducerBudget budget, long nowMs) {
         this.files = files;
         this.segments = segments;
         this.snapshots = snapshots;
+        this.budget = budget;
         this.nowMs = nowMs;
     }
 
     /** Gives each segment its aborts, and returns the producer states at the log end. */
     ProducerStates run(long highWatermark) throws IOException {
         long end = segments.getLast().nextOffset();
-        ProducerReplay newest = ProducerReplay.before(files, segments, end, nowMs);
+        ProducerReplay newest = ProducerReplay.before(files, segments, budget, end, nowMs);
         long replayedFrom = newest.offset();
         for (Segment segment : segments) {
             long needed = Math.min(segment.nextOffset(), replayedFrom);
@@ -45,7 +49,7 @@ final class TransactionRecovery {
         ProducerStates producers = newest.producers();
         if (highWatermark < replayedFrom && producers.hasTransactions()) {
             // A snapshot does not tell which transactions have ended above the high watermark.
-            ProducerReplay uncommitted = ProducerReplay.before(files, segments, highWatermark, nowMs);
+            ProducerReplay uncommitted = ProducerReplay.before(files, segments, budget, highWatermark, nowMs);
             uncommitted.advanceTo(end);
             producers.takeEndedTransactions(uncommitted.producers(), end);
         }
@@ -89,7 +93,7 @@ final class TransactionRecovery {
             return;
         }
         if (gaps == null || gaps.offset() != from) {
-            gaps = ProducerReplay.before(files, segments, from, nowMs);
+            gaps = ProducerReplay.before(files, segments, budget, from, nowMs);
             gaps.advanceTo(from);
         }
         gaps.advanceTo(end).forEach(segment::aborted);

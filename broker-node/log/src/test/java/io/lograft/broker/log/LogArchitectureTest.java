@@ -23,6 +23,7 @@ final class LogArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.broker.log..",
                     "io.lograft.broker.invariant",
+                    "io.lograft.broker.budget",
                     "io.lograft.model",
                     "io.lograft.record",
                     "java.lang..",

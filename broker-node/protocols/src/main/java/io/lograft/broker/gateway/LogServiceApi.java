@@ -8,6 +8,7 @@ import io.lograft.broker.access.Caller;
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.Callers;
 import io.lograft.broker.transport.Responder;
@@ -54,12 +55,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogServiceApi.class);
-    private static final int PUBLISH_CALLS_MAX = 1_000;
-    private static final int PUBLISH_STREAMS_MAX = 256;
+
     private static final PublishSession.Limits PUBLISH_STREAM = new PublishSession.Limits(1_000, 1 << 20);
     private static final PublishSession.Limits BATCH_STREAM = new PublishSession.Limits(5_000, 2 << 20);
-    private static final int SUBSCRIBE_STREAMS_MAX = 256;
-    private static final int FETCH_CALLS_MAX = 64;
+
     private static final int RECORDS_DEFAULT = 100;
     private static final int RECORDS_MAX = 10_000;
     private static final int WAIT_MS_MAX = 30_000;
@@ -83,17 +82,28 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
      *
      * @param fatal told of a broken invariant
      */
-    public LogServiceApi(OwnClients clients, Budgets budgets, ReadBudget reading, Consumer<Throwable> fatal) {
-        this(new SdkGateway(clients), budgets, reading, fatal);
+    public LogServiceApi(
+            OwnClients clients,
+            SimpleApiLimits limits,
+            Budgets budgets,
+            ReadBudget reading,
+            Consumer<Throwable> fatal) {
+        this(new SdkGateway(clients), limits, budgets, reading, fatal);
     }
 
-    private LogServiceApi(SdkGateway gateway, Budgets budgets, ReadBudget reading, Consumer<Throwable> fatal) {
-        this(gateway, new QueueGateway(gateway::clientOf), budgets, reading, fatal);
+    private LogServiceApi(
+            SdkGateway gateway,
+            SimpleApiLimits limits,
+            Budgets budgets,
+            ReadBudget reading,
+            Consumer<Throwable> fatal) {
+        this(gateway, new QueueGateway(gateway::clientOf), limits, budgets, reading, fatal);
     }
 
     LogServiceApi(
             RecordGateway gateway,
             QueueGateway queues,
+            SimpleApiLimits limits,
             Budgets budgets,
             ReadBudget reading,
             Consumer<Throwable> fatal) {
@@ -101,11 +111,11 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this.gateway = gateway;
         this.budgets = budgets;
         this.reading = reading;
-        this.publishCalls = new CallPlaces(Limit.PUBLISH_CALLS, PUBLISH_CALLS_MAX, budgets.refusals(), fatal);
-        this.publishStreams = new CallPlaces(Limit.PUBLISH_STREAMS, PUBLISH_STREAMS_MAX, budgets.refusals(), fatal);
+        this.publishCalls = new CallPlaces(Limit.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
+        this.publishStreams = new CallPlaces(Limit.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
         this.subscribeStreams =
-                new CallPlaces(Limit.SUBSCRIBE_STREAMS, SUBSCRIBE_STREAMS_MAX, budgets.refusals(), fatal);
-        this.fetchCalls = new CallPlaces(Limit.FETCH_CALLS, FETCH_CALLS_MAX, budgets.refusals(), fatal);
+                new CallPlaces(Limit.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
+        this.fetchCalls = new CallPlaces(Limit.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
     }
 
     @Override
@@ -227,8 +237,9 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
 
     private <Q, R> StreamObserver<Q> publish(
             PublishForm<Q, R> form, PublishSession.Limits limits, StreamObserver<R> responses) {
-        Optional<Identity> user = signedInUser();
         Optional<Caller> caller = Callers.current();
+        // A leader counts new producers by client, so it has to know an anonymous one's address too.
+        Optional<Identity> user = caller.map(Caller::identity).filter(who -> !who.isBroker());
         Tenant tenant = tenant();
         QueuedBytes queued = new QueuedBytes(budgets, tenant);
         PublishSession<Q, R> session = new PublishSession<>(

@@ -62,7 +62,7 @@ final class SdkGateway implements RecordGateway {
 
     /** Will connect to this broker's own address, {@code host:port}. */
     SdkGateway(OwnClients clients) {
-        this.userClients = new SharedUserClients(user -> clients.charged().onBehalfOf(user, REQUEST_TIMEOUT));
+        this.userClients = new SharedUserClients(() -> clients.charged().asBroker(REQUEST_TIMEOUT));
         this.rack = clients.rack();
         this.connection = new Lazy<>(() -> connect(clients.asBroker(REQUEST_TIMEOUT)));
         this.transactors =

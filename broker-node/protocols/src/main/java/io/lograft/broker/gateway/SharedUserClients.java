@@ -2,17 +2,20 @@ package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.Identity;
 import io.lograft.client.Lograft;
+import io.lograft.wire.CallHeaders;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * One client for all calls of a user that leaders must see as that user's. It is closed with its last lease. Safe for use
- * by several threads.
+ * Clients for the calls that leaders must see as a user's, from a host. A fleet has thousands of hosts, so those of one
+ * user share a few threads and connections. Each of these is closed with its last lease. Safe for use by several threads.
  */
 final class SharedUserClients {
-    private final Function<Identity, Lograft> connector;
-    private final Map<String, Shared> byUser = new HashMap<>();
+    private static final int OF_USER_MAX = Math.min(8, Runtime.getRuntime().availableProcessors());
+
+    private final Supplier<Lograft> connector;
+    private final Map<Key, Shared> connected = new HashMap<>();
 
     /** The use of a client. It is closed exactly once. */
     record Lease(Lograft cluster, Runnable release) implements AutoCloseable {
@@ -22,29 +25,38 @@ final class SharedUserClients {
         }
     }
 
+    private record Key(String user, int number) {}
+
     private record Shared(Lograft cluster, int leases) {}
 
-    SharedUserClients(Function<Identity, Lograft> connector) {
+    /** {@code connector} signs in as the broker. */
+    SharedUserClients(Supplier<Lograft> connector) {
         this.connector = connector;
     }
 
     synchronized Lease lease(Identity user) {
-        Shared shared = byUser.compute(
-                user.text(),
-                (key, before) -> before == null
-                        ? new Shared(connector.apply(user), 1)
+        Key key = new Key(user.name(), Math.floorMod(user.host().hashCode(), OF_USER_MAX));
+        Shared shared = connected.compute(
+                key,
+                (same, before) -> before == null
+                        ? new Shared(connector.get(), 1)
                         : new Shared(before.cluster(), before.leases() + 1));
-        return new Lease(shared.cluster(), () -> {
-            if (releaseAndIsLast(user)) {
-                shared.cluster().close();
+        Lograft own = shared.cluster().withHeader(CallHeaders.ON_BEHALF_OF.name(), user.text());
+        return new Lease(own, () -> {
+            try {
+                own.close();
+            } finally {
+                if (releaseAndIsLast(key)) {
+                    shared.cluster().close();
+                }
             }
         });
     }
 
-    private synchronized boolean releaseAndIsLast(Identity user) {
-        return byUser.computeIfPresent(
-                        user.text(),
-                        (key, before) ->
+    private synchronized boolean releaseAndIsLast(Key key) {
+        return connected.computeIfPresent(
+                        key,
+                        (same, before) ->
                                 before.leases() == 1 ? null : new Shared(before.cluster(), before.leases() - 1))
                 == null;
     }

@@ -12,6 +12,7 @@ import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.transport.Callers;
 import io.lograft.client.LograftException;
@@ -53,8 +54,8 @@ class LogServiceApiTest {
     private final FakeGateway gateway = new FakeGateway();
     private final List<Throwable> fatal = new ArrayList<>();
     private final Budgets budgets = Budgets.ofHeap(128 << 20);
-    private final LogServiceApi api =
-            new LogServiceApi(gateway, NoQueues.GATEWAY, budgets, new ReadBudget(budgets), fatal::add);
+    private final LogServiceApi api = new LogServiceApi(
+            gateway, NoQueues.GATEWAY, SimpleApiLimits.ofHeap(128 << 20), budgets, new ReadBudget(budgets), fatal::add);
 
     @AfterEach
     void close() {

@@ -3,6 +3,7 @@ package io.lograft.broker.kafka;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.access.login.Mechanisms;
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.fuzz.FuzzedDirectories;
@@ -127,7 +128,8 @@ public final class ServedBroker implements AutoCloseable {
                 metadata::image,
                 GroupSettings.DEFAULT,
                 ServedBroker::group,
-                (reader, topic) -> true);
+                (reader, topic) -> true,
+                GroupBudget.unlimited());
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         CoordinatorTopic offsetsTopic = topic(InternalTopic.OFFSETS);
         TransactionCoordinators transactions = TransactionCoordinators.attach(

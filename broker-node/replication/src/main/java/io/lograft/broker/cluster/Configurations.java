@@ -124,6 +124,7 @@ final class Configurations {
                 StorageSettingTable.INDEX_INTERVAL_BYTES.ofTopic(topic).orElse(broker.indexIntervalBytes()),
                 broker.tail(),
                 broker.producerExpiry(),
+                broker.producerBudget(),
                 RecordSettingTable.TIMESTAMP_TYPE
                         .ofTopic(topic)
                         .map(LogConfig.Timestamps::of)

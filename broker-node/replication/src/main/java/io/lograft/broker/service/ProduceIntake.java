@@ -1,6 +1,7 @@
 package io.lograft.broker.service;
 
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.participant.TransactionFlow;
@@ -268,7 +269,10 @@ public final class ProduceIntake {
                         : null,
                 reply,
                 answers);
-        if (!partition.produce(work)) {
+        boolean isTaken = arrival.sender()
+                .map(sender -> partition.produce(work, () -> Tenant.of(sender.identity()), sender.clientId()))
+                .orElseGet(() -> partition.produce(work));
+        if (!isTaken) {
             partition.countRefusal(ErrorCode.BUSY);
             refuse(reply, ErrorCode.BUSY, "the loop of " + partition.name() + " is overloaded");
         }

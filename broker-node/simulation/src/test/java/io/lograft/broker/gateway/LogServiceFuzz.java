@@ -2,6 +2,7 @@ package io.lograft.broker.gateway;
 
 import io.lograft.broker.access.Identity;
 import io.lograft.broker.budget.Budgets;
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedService;
@@ -39,8 +40,13 @@ public final class LogServiceFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         FuzzChecks.withinMemory(input.length, EXPANDED_BYTES_MAX, () -> {
             ConcurrentLinkedQueue<Throwable> broken = new ConcurrentLinkedQueue<>();
-            try (LogServiceApi service =
-                    new LogServiceApi(new EverythingGoes(), NoQueues.GATEWAY, BUDGETS, READING, broken::add)) {
+            try (LogServiceApi service = new LogServiceApi(
+                    new EverythingGoes(),
+                    NoQueues.GATEWAY,
+                    SimpleApiLimits.ofHeap(128 << 20),
+                    BUDGETS,
+                    READING,
+                    broken::add)) {
                 new FuzzedService(service.bindService(), () -> {}).call(input);
             }
             if (!broken.isEmpty()) {

@@ -2,6 +2,7 @@ package io.lograft.broker.sim;
 
 import io.grpc.BindableService;
 import io.lograft.broker.app.member.ClusterMember;
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.group.GroupReply;
@@ -62,7 +63,8 @@ final class SimTransactionHost {
                 this::image,
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> new ClassicGroup(groupId),
-                (reader, topic) -> true);
+                (reader, topic) -> true,
+                GroupBudget.unlimited());
         member.registry().watch(groupCoordinators);
         CoordinatorTopic groupTopic = topic(InternalTopic.OFFSETS);
         coordinators = TransactionCoordinators.attach(

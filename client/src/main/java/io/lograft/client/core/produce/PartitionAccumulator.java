@@ -28,13 +28,13 @@ public final class PartitionAccumulator implements BatchSource {
         CLOSED_AND_OPENED
     }
 
-    private final BatchBuilder builder;
+    private BatchBuilder builder;
     private final int batchBytes;
     private final Compression compression;
     private final int level;
     private final long namedId;
     private final ArrayDeque<ProducerBatch> closed = new ArrayDeque<>();
-    private RecordOutcome[] outcomes = new RecordOutcome[16];
+    private RecordOutcome[] outcomes = new RecordOutcome[1];
     private long openedMs = NONE;
     private int reservedBytes;
     private int grantedBytes;
@@ -139,6 +139,17 @@ public final class PartitionAccumulator implements BatchSource {
         reservedBytes += grantedBytes;
         grantedBytes = 0;
         return appended;
+    }
+
+    /**
+     * All records are done. A producer with a name gives up its buffer, because a broker runs one for each of thousands of
+     * publishers.
+     */
+    public void idle() {
+        if (namedId != SenderConfig.NO_NAME && builder.isEmpty()) {
+            builder = new BatchBuilder(batchBytes);
+            outcomes = new RecordOutcome[1];
+        }
     }
 
     /** Tells when the open batch got its first record. */

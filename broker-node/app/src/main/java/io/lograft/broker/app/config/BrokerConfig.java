@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.ratis.QuorumConfig;
 import io.lograft.metadata.ratis.VoterAddress;
@@ -32,6 +33,7 @@ public record BrokerConfig(
         TransactionConfig transactions,
         MirrorConfig mirrors,
         RegistryConfig registry,
+        SimpleApiLimits simpleApi,
         OperationsConfig operations,
         SecurityConfig security) {
 

@@ -2,6 +2,9 @@ package io.lograft.broker.app.config;
 
 import io.lograft.broker.app.schema.HttpRegistry;
 import io.lograft.broker.budget.ConnectionConfig;
+import io.lograft.broker.budget.GroupBudget;
+import io.lograft.broker.budget.ProducerBudget;
+import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MigrationPolicy;
@@ -69,8 +72,18 @@ final class ConfigAssembly {
                 transactions(),
                 MirrorConfig.of(values),
                 RegistryConfig.of(values),
+                simpleApi(),
                 operations(),
                 SecurityKeys.read(values, network.kafka(), isPlaintextMeant));
+    }
+
+    private SimpleApiLimits simpleApi() throws ConfigException {
+        SimpleApiLimits ofHeap = SimpleApiLimits.ofHeap(Runtime.getRuntime().maxMemory());
+        return new SimpleApiLimits(
+                values.optional(NetworkSettingTable.PUBLISH_STREAMS_MAX).orElse(ofHeap.publishStreams()),
+                values.optional(NetworkSettingTable.SUBSCRIBE_STREAMS_MAX).orElse(ofHeap.subscribeStreams()),
+                values.optional(NetworkSettingTable.PUBLISH_CALLS_MAX).orElse(ofHeap.publishCalls()),
+                values.optional(NetworkSettingTable.FETCH_CALLS_MAX).orElse(ofHeap.fetchCalls()));
     }
 
     private OperationsConfig operations() throws ConfigException {
@@ -219,6 +232,11 @@ final class ConfigAssembly {
                 values.value(StorageSettingTable.INDEX_INTERVAL_BYTES),
                 TailConfig.DEFAULTS,
                 values.value(RecordSettingTable.PRODUCER_EXPIRY),
+                new ProducerBudget(
+                        values.optional(RecordSettingTable.PRODUCER_STATES_MAX)
+                                .orElse(ProducerBudget.statesOfHeap(
+                                        Runtime.getRuntime().maxMemory())),
+                        values.value(RecordSettingTable.PRODUCER_EXPIRY_MIN)),
                 LogConfig.Timestamps.of(values.value(RecordSettingTable.TIMESTAMP_TYPE)),
                 cleanup());
         int cores = Runtime.getRuntime().availableProcessors();
@@ -321,7 +339,9 @@ final class ConfigAssembly {
                 settings,
                 values.value(GroupSettingTable.OFFSETS_PARTITIONS),
                 values.value(GroupSettingTable.OFFSETS_REPLICATION),
-                values.value(GroupSettingTable.OFFSETS_SEGMENT_BYTES));
+                values.value(GroupSettingTable.OFFSETS_SEGMENT_BYTES),
+                new GroupBudget(values.optional(GroupSettingTable.STATE_BYTES_MAX)
+                        .orElse(GroupBudget.bytesOfHeap(Runtime.getRuntime().maxMemory()))));
     }
 
     private TransactionConfig transactions() throws ConfigException {

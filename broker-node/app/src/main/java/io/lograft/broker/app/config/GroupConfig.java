@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.group.GroupSettings;
 
 /**
@@ -10,4 +11,5 @@ import io.lograft.broker.group.GroupSettings;
  * @param replicationFactor of that topic; lowered to the number of brokers that the cluster has
  * @param segmentBytes size of its segments; they are small, as a coordinator reads all of them when it takes over
  */
-public record GroupConfig(GroupSettings settings, int partitionCount, int replicationFactor, int segmentBytes) {}
+public record GroupConfig(
+        GroupSettings settings, int partitionCount, int replicationFactor, int segmentBytes, GroupBudget budget) {}

@@ -21,6 +21,7 @@ import io.lograft.broker.http.Routes;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.service.LeaderWaits;
 import io.lograft.broker.transport.CallBudgets;
+import io.lograft.broker.transport.ConnectionAdmission;
 import io.lograft.broker.transport.PeerChannels;
 import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.broker.transport.RequestGuard;
@@ -84,7 +85,7 @@ public final class Endpoints implements AutoCloseable {
             throws IOException {
         gate = security.newGate(leaderWaits);
         CallBudgets budgets = new CallBudgets(security.transport().admission());
-        BudgetMeters.register(metrics, security.transport().admission());
+
         NettyServerBuilder builder = security.transport()
                 .server(address(network.grpc()))
                 .addTransportFilter(gate)
@@ -149,7 +150,13 @@ public final class Endpoints implements AutoCloseable {
                 .get("/readyz", HttpEndpoints.readinessProbe(readiness::readiness, readiness::inSyncReadiness))
                 .get("/metrics", HttpEndpoints.metrics(scrape, security.visitors(), security.unreadResponses()));
         console.accept(routes);
-        http = new HttpPort(security.transport(), security.tls(), address(network.http()), routes, httpThreads);
+        http = new HttpPort(
+                security.transport(),
+                security.tls(),
+                address(network.http()),
+                routes,
+                httpThreads,
+                ConnectionAdmission::acceptHttp);
     }
 
     /** Version v1alpha of reflection, the only one that many tools know, Python's client among them. */

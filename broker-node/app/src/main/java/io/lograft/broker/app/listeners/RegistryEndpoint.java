@@ -7,6 +7,7 @@ import io.lograft.broker.concurrent.ThreadPerTask;
 import io.lograft.broker.http.HttpPort;
 import io.lograft.broker.http.Routes;
 import io.lograft.broker.schema.rest.RestFront;
+import io.lograft.broker.transport.ConnectionAdmission;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -36,7 +37,13 @@ public final class RegistryEndpoint implements AutoCloseable {
         HostPort listener = config.listener().get();
         Routes routes = new Routes().otherwise(front).takingBodiesUpTo(RestFront.BODY_BYTES_MAX);
         try {
-            port = new HttpPort(security.transport(), security.tls(), Endpoints.address(listener), routes, threads);
+            port = new HttpPort(
+                    security.transport(),
+                    security.tls(),
+                    Endpoints.address(listener),
+                    routes,
+                    threads,
+                    ConnectionAdmission::acceptRegistry);
             LOG.info("the schema registry listens at {}", new HostPort(listener.host(), port.number()));
         } catch (IOException taken) {
             if (config.isRequired()) {

@@ -407,7 +407,7 @@ class ConfigLoaderTest {
         Path file = file(Files.readString(SHIPPED_FILE).replaceAll("(?m)^#([a-z0-9.]+=)", "$1"));
         assertThat(Files.readString(file)).contains("\nmetadata.voters=\n");
         ConfigReading reading = read(file);
-        assertThat(reading.config()).isEqualTo(load());
+        assertThat(reading.config()).usingRecursiveComparison().isEqualTo(load());
         assertThat(reading.changes()).isEmpty();
         assertThat(reading.notes()).isEmpty();
     }

@@ -12,6 +12,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.lograft.broker.api.ClusterFixture;
 import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -154,7 +155,8 @@ final class TransactionalCluster implements Clock {
                 metadata::image,
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> new ClassicGroup(groupId),
-                (reader, topic) -> true);
+                (reader, topic) -> true,
+                GroupBudget.unlimited());
         registry.watch(groups);
         TransactionCoordinators coordinators = TransactionCoordinators.attach(
                 new TransactionCoordinators.Cluster(

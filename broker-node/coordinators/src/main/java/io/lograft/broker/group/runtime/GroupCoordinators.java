@@ -1,5 +1,6 @@
 package io.lograft.broker.group.runtime;
 
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.coordinator.CoordinatorRuntime;
 import io.lograft.broker.group.GroupOverview;
@@ -45,14 +46,15 @@ public final class GroupCoordinators implements PartitionRegistry.Watcher {
             Supplier<ClusterImage> image,
             GroupSettings settings,
             GroupShard.GroupFactory factory,
-            BiPredicate<String, String> mayRead) {
+            BiPredicate<String, String> mayRead,
+            GroupBudget budget) {
         this.image = image;
         this.settings = settings;
         this.factory = factory;
         this.mayRead = mayRead;
         this.runtime = new CoordinatorRuntime<>(
                 GroupCore.KIND,
-                (partition, inbox) -> new GroupCore(newShard(), inbox, this::resolve),
+                (partition, inbox) -> new GroupCore(newShard(), inbox, this::resolve, budget),
                 loops,
                 isClockSound,
                 image);

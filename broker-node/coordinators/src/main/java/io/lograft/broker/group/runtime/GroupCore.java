@@ -1,5 +1,6 @@
 package io.lograft.broker.group.runtime;
 
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.coordinator.CoordinatorKind;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.coordinator.ShardCore;
@@ -50,8 +51,11 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
     private final GroupShard shard;
     private final ShardInbox<GroupReply> inbox;
     private final PendingResolver resolver;
+    private final GroupBudget budget;
+    private long countedBytes;
 
-    public GroupCore(GroupShard shard, ShardInbox<GroupReply> inbox, PendingResolver resolver) {
+    public GroupCore(GroupShard shard, ShardInbox<GroupReply> inbox, PendingResolver resolver, GroupBudget budget) {
+        this.budget = budget;
         this.shard = shard;
         this.inbox = inbox;
         this.resolver = resolver;
@@ -60,6 +64,7 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
     @Override
     public void replay(ShardRecord record) throws IOException {
         GroupRecordCodec.decode(record.key(), record.value()).ifPresent(shard::replay);
+        count(shard.sizeBytes());
     }
 
     @Override
@@ -69,7 +74,30 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
 
     @Override
     public void handle(long requestId, GroupRequest request, ShardTurn<GroupReply> turn) {
-        decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
+        if (fitsBudget(request)) {
+            decide(turn, (now, effects) -> shard.handle(requestId, request, now, effects));
+        } else {
+            turn.reply(requestId, new GroupReply.Refused(ErrorCode.BUSY, budget.refuse(request.groupId())));
+        }
+    }
+
+    private boolean fitsBudget(GroupRequest request) {
+        return budget.takesNewGroups()
+                || switch (shard.growthBy(request)) {
+                    case NONE -> true;
+                    case MEMBER_OR_OFFSET -> budget.letsGroupsGrow();
+                    case NEW_GROUP -> false;
+                };
+    }
+
+    @Override
+    public void dropped() {
+        count(0);
+    }
+
+    private void count(long sizeBytes) {
+        budget.add(sizeBytes - countedBytes);
+        countedBytes = sizeBytes;
     }
 
     @Override
@@ -108,6 +136,7 @@ public final class GroupCore implements ShardCore<GroupRequest, GroupReply> {
     private void decide(ShardTurn<GroupReply> turn, BiConsumer<GroupShard.Clocks, List<GroupEffect>> call) {
         List<GroupEffect> effects = new ArrayList<>();
         call.accept(new GroupShard.Clocks(turn.nowMs(), turn.wallMs(), turn.isWallSound()), effects);
+        count(shard.sizeBytes());
         for (GroupEffect effect : effects) {
             switch (effect) {
                 case GroupEffect.Append append -> append(append.records(), turn);

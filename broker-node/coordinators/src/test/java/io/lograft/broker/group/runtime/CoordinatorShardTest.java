@@ -2,6 +2,7 @@ package io.lograft.broker.group.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -69,6 +70,7 @@ final class CoordinatorShardTest {
     private final Workers flushes = new Workers("flush", 2, failures::add);
     private final PartitionRegistry registry = new PartitionRegistry();
     private final ReplicaHost host = host();
+    private GroupBudget budget = GroupBudget.unlimited();
 
     private ReplicaHost host() {
         disk.capacityBytes(1 << 20);
@@ -124,7 +126,8 @@ final class CoordinatorShardTest {
                                 new Topics(true),
                                 clientId -> clientId),
                         inbox,
-                        PendingResolver.NONE));
+                        PendingResolver.NONE,
+                        budget));
         partition.watch(shard::viewChanged);
         shard.viewChanged();
         return shard;
@@ -497,5 +500,21 @@ final class CoordinatorShardTest {
         public boolean exists(PartitionId partition) {
             return doAllExist;
         }
+    }
+
+    @Test
+    void aFullBudgetRefusesNewGroupsUntilOneIsDeleted() throws Exception {
+        budget = new GroupBudget(100);
+        configure(1, true);
+        var shard = shard();
+        assertThat(untilServed(shard, commit(1))).isInstanceOf(GroupReply.Committed.class);
+        assertThat(ask(shard, commit("new", 1)).join().toString()).contains("BUSY", "'new'", "max.group.state.bytes");
+        assertThat(ask(shard, commit(2)).join()).isInstanceOf(GroupReply.Committed.class);
+
+        ask(shard, new GroupRequest.Delete("g")).join();
+        assertThat(ask(shard, commit("new", 1)).join()).isInstanceOf(GroupReply.Committed.class);
+
+        CompletableFuture.runAsync(shard::close, groups).join();
+        assertThat(budget.bytes()).isZero();
     }
 }

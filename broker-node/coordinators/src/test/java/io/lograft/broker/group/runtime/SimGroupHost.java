@@ -1,5 +1,6 @@
 package io.lograft.broker.group.runtime;
 
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.coordinator.SimShardHost;
 import io.lograft.broker.coordinator.SimShardPartition;
 import io.lograft.broker.group.GroupOverview;
@@ -26,7 +27,7 @@ public final class SimGroupHost extends SimShardHost<GroupCore, GroupRequest, Gr
                 partition,
                 scenario,
                 GroupCore.KIND,
-                inbox -> new GroupCore(shards.get(), inbox, PendingResolver.NONE));
+                inbox -> new GroupCore(shards.get(), inbox, PendingResolver.NONE, GroupBudget.unlimited()));
     }
 
     public void topicsChanged(TopicCatalog topics) {

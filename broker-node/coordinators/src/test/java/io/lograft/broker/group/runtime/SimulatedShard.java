@@ -1,5 +1,6 @@
 package io.lograft.broker.group.runtime;
 
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.coordinator.CoordinatorShard;
 import io.lograft.broker.coordinator.ShardLoop;
 import io.lograft.broker.coordinator.ShardPartition;
@@ -30,7 +31,10 @@ public final class SimulatedShard {
 
     public SimulatedShard(Replica replica, Loop loop, Supplier<GroupShard> cores, PendingResolver resolver) {
         shard = new CoordinatorShard<>(
-                GroupCore.KIND, replica, loop, inbox -> new GroupCore(cores.get(), inbox, resolver));
+                GroupCore.KIND,
+                replica,
+                loop,
+                inbox -> new GroupCore(cores.get(), inbox, resolver, GroupBudget.unlimited()));
     }
 
     /** As the runtime tells it. */

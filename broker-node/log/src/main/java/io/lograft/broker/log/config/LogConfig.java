@@ -1,5 +1,6 @@
 package io.lograft.broker.log.config;
 
+import io.lograft.broker.budget.ProducerBudget;
 import io.lograft.metadata.setting.RecordSettingTable;
 import io.lograft.metadata.setting.StorageSettingTable;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param segmentAge a segment is closed when its first append is this long ago ({@code log.roll.ms})
  * @param indexIntervalBytes log bytes between index entries ({@code log.index.interval.bytes})
  * @param producerExpiry a producer that appended nothing for this long is forgotten ({@code producer.id.expiration.ms})
+ * @param producerBudget shared by all logs of the broker
  * @param timestamps whose clock stamps the records ({@code message.timestamp.type})
  */
 public record LogConfig(
@@ -19,6 +21,7 @@ public record LogConfig(
         int indexIntervalBytes,
         TailConfig tail,
         Duration producerExpiry,
+        ProducerBudget producerBudget,
         Timestamps timestamps,
         CleanupConfig cleanup) {
 
@@ -42,6 +45,7 @@ public record LogConfig(
             4096,
             TailConfig.DEFAULTS,
             Duration.ofDays(1),
+            ProducerBudget.UNLIMITED,
             Timestamps.CREATE_TIME,
             CleanupConfig.DEFAULTS);
 
@@ -61,15 +65,18 @@ public record LogConfig(
     }
 
     public LogConfig withSegmentBytes(int bytes) {
-        return new LogConfig(bytes, segmentAge, indexIntervalBytes, tail, producerExpiry, timestamps, cleanup);
+        return new LogConfig(
+                bytes, segmentAge, indexIntervalBytes, tail, producerExpiry, producerBudget, timestamps, cleanup);
     }
 
     public LogConfig withSegmentAge(Duration age) {
-        return new LogConfig(segmentBytes, age, indexIntervalBytes, tail, producerExpiry, timestamps, cleanup);
+        return new LogConfig(
+                segmentBytes, age, indexIntervalBytes, tail, producerExpiry, producerBudget, timestamps, cleanup);
     }
 
     public LogConfig withIndexIntervalBytes(int bytes) {
-        return new LogConfig(segmentBytes, segmentAge, bytes, tail, producerExpiry, timestamps, cleanup);
+        return new LogConfig(
+                segmentBytes, segmentAge, bytes, tail, producerExpiry, producerBudget, timestamps, cleanup);
     }
 
     public LogConfig withTailBytesMax(int bytes) {
@@ -77,14 +84,29 @@ public record LogConfig(
     }
 
     public LogConfig withTail(TailConfig other) {
-        return new LogConfig(segmentBytes, segmentAge, indexIntervalBytes, other, producerExpiry, timestamps, cleanup);
+        return new LogConfig(
+                segmentBytes,
+                segmentAge,
+                indexIntervalBytes,
+                other,
+                producerExpiry,
+                producerBudget,
+                timestamps,
+                cleanup);
     }
 
     public LogConfig withTimestamps(Timestamps type) {
-        return new LogConfig(segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, type, cleanup);
+        return new LogConfig(
+                segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, producerBudget, type, cleanup);
     }
 
     public LogConfig withCleanup(CleanupConfig other) {
-        return new LogConfig(segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, timestamps, other);
+        return new LogConfig(
+                segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, producerBudget, timestamps, other);
+    }
+
+    public LogConfig withProducerBudget(ProducerBudget budget) {
+        return new LogConfig(
+                segmentBytes, segmentAge, indexIntervalBytes, tail, producerExpiry, budget, timestamps, cleanup);
     }
 }

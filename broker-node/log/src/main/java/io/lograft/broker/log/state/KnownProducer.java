@@ -23,10 +23,23 @@ final class KnownProducer {
     long appendedMs;
     /** Its place in the queue for expiry, which appends do not change. */
     long queuedMs;
+    /** Orders producers of the same time, which all of a replay have. */
+    long queuedOffset;
 
-    KnownProducer(long id, long nowMs) {
+    boolean isQueued;
+
+    KnownProducer(long id) {
         this.id = id;
-        this.queuedMs = nowMs;
+    }
+
+    /** The end of its last batch; NONE without one. */
+    long lastOffset() {
+        return batches.isEmpty() ? NONE : batches.getLast().lastOffset();
+    }
+
+    boolean hasLastingName() {
+        return !batches.isEmpty()
+                && NamedProducerId.isLasting(id, epoch, batches.getLast().lastSequence());
     }
 
     boolean isOpen() {

@@ -9,14 +9,13 @@ import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.stream.Collectors;
 
 /**
@@ -105,18 +104,18 @@ public final class ProducerStates {
         }
     }
 
-    private final Map<Long, KnownProducer> producers = new HashMap<>();
-    /** Each producer is once in one of the two queues, so that expiry looks only at those that may be due. */
-    private final Queue<KnownProducer> expiry = newQueue();
-    /** Those that began with a transaction. */
-    private final Queue<KnownProducer> transactionalExpiry = newQueue();
+    /** Tables do not shrink by themselves, so they are rebuilt when they had this many times the producers. */
+    private static final int SHRINK_FACTOR = 8;
+
+    private Map<Long, KnownProducer> producers = new HashMap<>();
+    // Each producer is once in one of the three queues.
+    private final ExpiryQueue plainExpiry = new ExpiryQueue();
+    private final ExpiryQueue transactionalExpiry = new ExpiryQueue();
+    private final ExpiryQueue namedExpiry = new ExpiryQueue();
+    private int peakCount;
 
     private final UnstableTransactions unstable = new UnstableTransactions();
     private boolean hasTransactions;
-
-    private static Queue<KnownProducer> newQueue() {
-        return new PriorityQueue<>(1, Comparator.comparingLong(producer -> producer.queuedMs));
-    }
 
     /** The states from a snapshot; entries of one producer come in the order of their offsets. */
     public static ProducerStates of(List<Entry> entries) {
@@ -207,7 +206,7 @@ public final class ProducerStates {
         if (!batch.hasProducer() || batch.isControl()) {
             return;
         }
-        KnownProducer producer = touch(batch.producerId(), batch.isTransactional(), batch.maxTimestampMs(), nowMs);
+        KnownProducer producer = touch(batch.producerId(), batch.maxTimestampMs(), nowMs);
         producer.add(new Entry(
                 batch.producerId(),
                 batch.producerEpoch(),
@@ -218,6 +217,7 @@ public final class ProducerStates {
         if (batch.isTransactional() && !producer.isOpen()) {
             open(producer, batch.baseOffset(), nowMs);
         }
+        queueIfNew(producer);
     }
 
     /**
@@ -230,12 +230,13 @@ public final class ProducerStates {
     }
 
     private Optional<AbortedTransaction> ended(TransactionMarker marker, BatchHeader batch, long nowMs) {
-        KnownProducer producer = touch(marker.producerId(), true, batch.maxTimestampMs(), nowMs);
+        KnownProducer producer = touch(marker.producerId(), batch.maxTimestampMs(), nowMs);
         hasTransactions = true;
         producer.markerNumber = marker.number();
         if (marker.producerEpoch() > producer.epoch) {
             producer.enter(marker.producerEpoch());
         }
+        queueIfNew(producer);
         if (!producer.isOpen()) {
             return Optional.empty();
         }
@@ -249,16 +250,26 @@ public final class ProducerStates {
                         producer.id, firstOffset, batch.baseOffset(), unstable.firstOpenOffset(batch.nextOffset())));
     }
 
-    private KnownProducer touch(long producerId, boolean isTransactional, long timestampMs, long nowMs) {
-        KnownProducer producer = producers.get(producerId);
-        if (producer == null) {
-            producer = new KnownProducer(producerId, nowMs);
-            producers.put(producerId, producer);
-            (isTransactional ? transactionalExpiry : expiry).add(producer);
-        }
+    private KnownProducer touch(long producerId, long timestampMs, long nowMs) {
+        KnownProducer producer = producers.computeIfAbsent(producerId, KnownProducer::new);
         producer.timestampMs = timestampMs;
         producer.appendedMs = nowMs;
         return producer;
+    }
+
+    private void queueIfNew(KnownProducer producer) {
+        if (!producer.isQueued) {
+            producer.isQueued = true;
+            queue(producer);
+        }
+    }
+
+    private void queue(KnownProducer producer) {
+        if (producer.hasLastingName()) {
+            namedExpiry.add(producer);
+        } else {
+            (producer.isTransactional() ? transactionalExpiry : plainExpiry).add(producer);
+        }
     }
 
     private void open(KnownProducer producer, long firstOffset, long nowMs) {
@@ -294,8 +305,7 @@ public final class ProducerStates {
 
     /** Restores an entry of a snapshot; those of one producer come in the order of their offsets. */
     public void restore(Entry entry) {
-        KnownProducer producer =
-                touch(entry.producerId(), entry.isTransactional(), entry.appendedMs(), entry.appendedMs());
+        KnownProducer producer = touch(entry.producerId(), entry.appendedMs(), entry.appendedMs());
         if (entry.hasBatch()) {
             producer.add(entry);
         } else {
@@ -306,6 +316,7 @@ public final class ProducerStates {
         if (entry.isOpen() && !producer.isOpen() && entry.lastOffset() >= entry.openOffset()) {
             open(producer, entry.openOffset(), entry.appendedMs());
         }
+        queueIfNew(producer);
     }
 
     /**
@@ -313,8 +324,21 @@ public final class ProducerStates {
      * in each period of expiry, not at each call.
      */
     public void expire(long beforeMs) {
-        expire(expiry, beforeMs, 0);
+        expireUnnamed(beforeMs);
+        expire(namedExpiry, beforeMs, 0);
+    }
+
+    /** The same, but keeps the producers that may resend under their name after a restart. */
+    public void expireUnnamed(long beforeMs) {
+        expire(plainExpiry, beforeMs, 0);
         expire(transactionalExpiry, beforeMs, 0);
+    }
+
+    /** Forgets up to so many of the oldest producers of the most numerous kind, however recent. Open transactions stay. */
+    public void dropOldest(int count) {
+        ExpiryQueue longest = Collections.max(
+                List.of(plainExpiry, transactionalExpiry, namedExpiry), Comparator.comparingInt(ExpiryQueue::size));
+        expire(longest, Long.MAX_VALUE, longest.size() - count);
     }
 
     /**
@@ -325,15 +349,13 @@ public final class ProducerStates {
         expire(transactionalExpiry, nowMs - SURPLUS_KEPT_MS, PRODUCERS_AIM);
     }
 
-    private void expire(Queue<KnownProducer> queue, long beforeMs, int keptCount) {
-        while (queue.size() > keptCount && queue.element().queuedMs < beforeMs) {
-            KnownProducer producer = queue.remove();
-            if (producer.isOpen() || producer.appendedMs > producer.queuedMs) {
-                producer.queuedMs = producer.isOpen() ? Math.max(producer.appendedMs, beforeMs) : producer.appendedMs;
-                queue.add(producer);
-            } else {
-                producers.remove(producer.id);
-            }
+    private void expire(ExpiryQueue queue, long beforeMs, int keptCount) {
+        peakCount = Math.max(peakCount, count());
+        queue.expire(beforeMs, keptCount, producer -> producers.remove(producer.id), this::queue);
+        if (count() < peakCount / SHRINK_FACTOR) {
+            peakCount = count();
+            producers = new HashMap<>(producers);
+            List.of(plainExpiry, transactionalExpiry, namedExpiry).forEach(ExpiryQueue::trimToSize);
         }
     }
 

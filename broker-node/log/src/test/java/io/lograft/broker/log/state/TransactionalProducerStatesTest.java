@@ -140,4 +140,13 @@ final class TransactionalProducerStatesTest {
                 .extracting(ProducerStates.Entry::lastOffset)
                 .containsExactly(0L, 3L);
     }
+
+    @Test
+    void noShortageOfMemoryDropsAnOpenTransaction() {
+        append(1, 0, 0, 10);
+        end(2, 1, 1, 20);
+        states.dropOldest(2);
+        states.expireUnnamed(Long.MAX_VALUE);
+        assertThat(LongStream.of(1, 2).filter(states::knows)).containsExactly(1L);
+    }
 }

@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.lograft.access.AccessEntry;
 import io.lograft.access.Quota;
 import io.lograft.access.StoredPassword;
+import io.lograft.broker.budget.Budgets;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.service.ClusterState;
 import io.lograft.broker.transport.Responder;
@@ -19,7 +20,8 @@ import java.util.Set;
 
 /** All clients that are told of changes. {@link #changed} is called on the metadata loop, the rest by any thread. */
 public final class MetadataWatches {
-    private static final int WATCHES_MAX = 10_000;
+    private static final long WATCHES_MAX =
+            Budgets.watchesOfHeap(Runtime.getRuntime().maxMemory());
 
     private final ClusterState state;
     private final EventLoop loop;

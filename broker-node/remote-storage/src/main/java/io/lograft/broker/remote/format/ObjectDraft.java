@@ -84,6 +84,10 @@ public final class ObjectDraft {
         } else {
             producers.appended(header, wallMs);
         }
+        if (producers.count() > 2 * PRODUCER_ENTRIES_MAX) {
+            // The object has no room for them, and many small batches could fill the heap before it is finished.
+            producers.dropOldest(1);
+        }
         return header;
     }
 

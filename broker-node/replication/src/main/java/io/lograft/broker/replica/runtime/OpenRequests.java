@@ -132,7 +132,7 @@ final class OpenRequests {
         deletions.clear();
     }
 
-    private void refuse(ProduceWork work, ErrorCode code, String message) {
+    void refuse(ProduceWork work, ErrorCode code, String message) {
         work.reply().complete(new ProduceOutcome.Refused(code, message), -1);
         partition.turns().touched(work.stream());
     }

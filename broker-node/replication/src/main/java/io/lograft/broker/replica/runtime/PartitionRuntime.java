@@ -1,5 +1,6 @@
 package io.lograft.broker.replica.runtime;
 
+import io.lograft.broker.budget.Tenant;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.PartitionLog;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -254,6 +256,25 @@ public final class PartitionRuntime {
     /** Takes a batch; false where the loop has too much to do, the work is not kept then. Any thread. */
     public boolean produce(ProduceWork work) {
         return context.loop().tryExecute(() -> requests.produce(work));
+    }
+
+    /** The same for a client's batch, which is refused if its producer is new and the broker has too many. */
+    public boolean produce(ProduceWork work, Supplier<Tenant> tenant, String clientId) {
+        return context.loop().tryExecute(() -> {
+            Optional<String> refusal = !isStopped && replica.isLeader()
+                    ? log.refusalOfProducer(
+                            work.header(),
+                            tenant,
+                            clientId,
+                            context.loop().clock().nowMs())
+                    : Optional.empty();
+            if (refusal.isPresent()) {
+                countRefusal(ErrorCode.BUSY);
+                requests.refuse(work, ErrorCode.BUSY, refusal.get());
+            } else {
+                requests.produce(work);
+            }
+        });
     }
 
     /**

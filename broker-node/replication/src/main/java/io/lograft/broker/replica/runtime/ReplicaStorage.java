@@ -45,6 +45,11 @@ public final class ReplicaStorage {
 
     /** Applies retention, expires producers and rolls an old segment. Loop only. */
     void tick() {
+        if (replica.isLeader()) {
+            log.producerAccount().lead();
+        } else {
+            log.producerAccount().follow();
+        }
         long wallMs = context.loop().clock().wallMs();
         retention.tick(replica, log);
         if (retention.isClockSound()) {

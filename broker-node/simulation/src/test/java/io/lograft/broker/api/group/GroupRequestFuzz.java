@@ -1,6 +1,7 @@
 package io.lograft.broker.api.group;
 
 import io.lograft.broker.api.NothingElse;
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.coordinator.CoordinatorTopic;
 import io.lograft.broker.fuzz.FuzzChecks;
 import io.lograft.broker.fuzz.FuzzedBroker;
@@ -51,7 +52,8 @@ public final class GroupRequestFuzz {
                 metadata::image,
                 GroupSettings.DEFAULT,
                 GroupRequestFuzz::create,
-                (reader, name) -> true);
+                (reader, name) -> true,
+                GroupBudget.unlimited());
         broker.registry().find(FuzzedBroker.OFFSETS).ifPresent(coordinators::added);
         CoordinatorTopic topic = new CoordinatorTopic(
                 InternalTopic.OFFSETS,

@@ -8,6 +8,7 @@ import io.lograft.broker.api.queue.QueueRedrives;
 import io.lograft.broker.api.queue.QueueServiceApi;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.app.member.ImageFacts;
+import io.lograft.broker.budget.GroupBudget;
 import io.lograft.broker.cluster.BlockProducerIds;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
@@ -144,7 +145,8 @@ final class CombinedBroker {
                 () -> run.mistake().forGroups(session.image()),
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> kind == GroupKind.SHARE ? new ShareGroup(groupId) : new ClassicGroup(groupId),
-                (user, topic) -> true);
+                (user, topic) -> true,
+                GroupBudget.unlimited());
         member.registry().watch(made);
         session.addListener((before, now, records) ->
                 made.imageChanged(before, run.mistake().forGroups(now), records));

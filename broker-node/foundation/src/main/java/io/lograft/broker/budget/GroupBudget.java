@@ -1,0 +1,60 @@
+package io.lograft.broker.budget;
+
+import io.lograft.broker.usage.ClientKey;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Bounds the heap of all groups that a broker coordinates. Safe for use by several threads. */
+public final class GroupBudget {
+    private static final int HEAP_PARTS = 5;
+    /** Existing groups must keep working when a full broker takes over those of another. */
+    private static final int GROWTH_FACTOR = 2;
+
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+    private final LimitCounts refusals = new LimitCounts();
+
+    public GroupBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    public static GroupBudget unlimited() {
+        return new GroupBudget(Long.MAX_VALUE);
+    }
+
+    public static long bytesOfHeap(long heapBytes) {
+        return heapBytes / HEAP_PARTS;
+    }
+
+    public long bytes() {
+        return bytes.get();
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    public LimitCounts refusals() {
+        return refusals;
+    }
+
+    /** Negative for memory that is released. */
+    public void add(long moreBytes) {
+        bytes.addAndGet(moreBytes);
+    }
+
+    public boolean takesNewGroups() {
+        return bytes() < bytesMax;
+    }
+
+    public boolean letsGroupsGrow() {
+        return bytes() / GROWTH_FACTOR < bytesMax;
+    }
+
+    /** Counts a refusal, and returns its message. */
+    public String refuse(String groupId) {
+        return refusals.refuse(
+                Limit.GROUP_STATE,
+                "the groups at this broker take " + bytes() + " bytes, so group '" + ClientKey.shortened(groupId)
+                        + "' cannot be created or grow; delete unused groups, or lower offsets.retention.minutes");
+    }
+}

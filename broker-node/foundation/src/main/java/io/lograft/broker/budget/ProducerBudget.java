@@ -1,0 +1,173 @@
+package io.lograft.broker.budget;
+
+import io.lograft.broker.usage.ClientKey;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds the producer states of all logs of a broker. A state is what one replica remembers of one producer.
+ *
+ * <ol>
+ *   <li>From half of the budget on, idle producers expire ever sooner. All logs apply the same age, so the longest idle
+ *       go first.
+ *   <li>When the budget is full, each tenant may add only a few more, and leaders refuse its further new producers.
+ *   <li>A follower, or a log that is being opened, can refuse nothing. At one and a half times the budget, the logs
+ *       with the most states drop their oldest ones.
+ * </ol>
+ *
+ * <p>Safe for use by several threads.
+ */
+public final class ProducerBudget {
+    /** For logs outside a broker. It counts nothing. */
+    public static final ProducerBudget UNLIMITED = new ProducerBudget(Integer.MAX_VALUE, Duration.ZERO);
+
+    /** A state takes 260 to 560 bytes, so a full budget is an eighth to about a quarter of the heap. */
+    private static final int HEAP_BYTES_PER_STATE = 2 << 10;
+
+    private static final double SHORTENING_FROM = 0.5;
+    private static final double SHORTEST_FROM = 0.875;
+    private static final double NAMES_UP_TO = 1.125;
+    private static final double ADMITTED_UP_TO = 1.25;
+    private static final double KEPT_UP_TO = 1.5;
+    /** A tenant may add one of so many parts of what is free beyond the budget. */
+    private static final int RESERVE_PARTS = 4;
+
+    private static final int USUAL_REPLICAS = 3;
+    private static final int TENANTS_MAX = 10_000;
+
+    /** For how long a new producer has to be remembered. */
+    public enum Promise {
+        WHILE_IT_RETRIES,
+        UNTIL_EXPIRY
+    }
+
+    private final int statesMax;
+    private final long idleMsMin;
+    private final LimitCounts refusals = new LimitCounts();
+    private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
+    private final AtomicLong states = new AtomicLong();
+    private final AtomicLong ledStates = new AtomicLong();
+
+    // These two are guarded by this object's monitor.
+    private final Map<Tenant, Integer> admittedWhileFull = new HashMap<>();
+    private long admittedSinceMs;
+
+    /** {@code idleMin} is for how long a producer may retry a batch. */
+    public ProducerBudget(int statesMax, Duration idleMin) {
+        this.statesMax = statesMax;
+        this.idleMsMin = idleMin.toMillis();
+    }
+
+    public static int statesOfHeap(long heapBytes) {
+        return Math.clamp(heapBytes / HEAP_BYTES_PER_STATE, 1, Integer.MAX_VALUE);
+    }
+
+    public int statesMax() {
+        return statesMax;
+    }
+
+    public long states() {
+        return states.get();
+    }
+
+    public long idleMsMin() {
+        return idleMsMin;
+    }
+
+    public LimitCounts refusals() {
+        return refusals;
+    }
+
+    /** For how long an idle producer is kept now, given the time for a broker with few producers. */
+    public long idleMsMax(long expiryMs) {
+        double pressure = ((double) states() / statesMax - SHORTENING_FROM) / (SHORTEST_FROM - SHORTENING_FROM);
+        if (pressure <= 0 || expiryMs <= idleMsMin) {
+            return expiryMs;
+        }
+        return Math.max(idleMsMin, (long) (expiryMs * StrictMath.pow((double) idleMsMin / expiryMs, pressure)));
+    }
+
+    /** Why a leader must not take another producer of this client now; empty if it may. */
+    public Optional<String> refusal(Tenant tenant, String clientId, Promise promise, long nowMs) {
+        // A new follower takes all producers in its leader's history for recent ones. That must not shut clients out.
+        long counted = Math.min(states(), USUAL_REPLICAS * ledStates.get());
+        long end = (long) (statesMax * (promise == Promise.UNTIL_EXPIRY ? NAMES_UP_TO : ADMITTED_UP_TO));
+        if (counted < statesMax || takeFromReserve(tenant, end - counted, nowMs)) {
+            return Optional.empty();
+        }
+        return Optional.of(refusals.refuse(
+                Limit.PRODUCER_STATES,
+                "this broker has " + states() + " producer states, and takes no new producer of " + tenant
+                        + " (client id '" + ClientKey.shortened(clientId)
+                        + "') until some expire; reuse producers instead of creating new ones"));
+    }
+
+    private synchronized boolean takeFromReserve(Tenant tenant, long free, long nowMs) {
+        if (nowMs - admittedSinceMs >= idleMsMin
+                || admittedWhileFull.isEmpty()
+                || admittedWhileFull.size() >= TENANTS_MAX) {
+            admittedWhileFull.clear();
+            admittedSinceMs = nowMs;
+        }
+        if (admittedWhileFull.getOrDefault(tenant, 0) >= free / RESERVE_PARTS) {
+            return false;
+        }
+        admittedWhileFull.merge(tenant, 1, Integer::sum);
+        return true;
+    }
+
+    /** An account without states. The caller closes it. */
+    public Account open() {
+        Account account = new Account();
+        if (statesMax < Integer.MAX_VALUE) {
+            accounts.add(account);
+        }
+        return account;
+    }
+
+    /** The states of one log. For one thread at a time. Once it is closed, it counts nothing. */
+    public final class Account implements AutoCloseable {
+        private volatile int count;
+        private boolean isLed;
+
+        public void count(int now) {
+            if (now != count && accounts.contains(this)) {
+                states.addAndGet(now - count);
+                ledStates.addAndGet(isLed ? now - count : 0);
+                count = now;
+            }
+        }
+
+        public void lead() {
+            ledStates.addAndGet(isLed ? 0 : count);
+            isLed = true;
+        }
+
+        public void follow() {
+            ledStates.addAndGet(isLed ? -count : 0);
+            isLed = false;
+        }
+
+        /** True if the broker would have too many states even if no log had more than this one. */
+        public boolean isOverflowing() {
+            long keptMax = (long) (statesMax * KEPT_UP_TO);
+            return states() > keptMax
+                    && (long) count * accounts.size() > keptMax
+                    && accounts.stream()
+                                    .mapToLong(other -> Math.min(other.count, count))
+                                    .sum()
+                            > keptMax;
+        }
+
+        @Override
+        public void close() {
+            count(0);
+            accounts.remove(this);
+        }
+    }
+}

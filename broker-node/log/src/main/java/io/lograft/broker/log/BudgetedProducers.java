@@ -1,0 +1,95 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.ProducerBudget;
+import io.lograft.broker.log.state.ProducerStates;
+
+/** Keeps the producer states of one log within the broker's {@link ProducerBudget}. For one thread at a time. */
+final class BudgetedProducers implements AutoCloseable {
+    /** Asking for an overflow may look at all logs, so it is done once for so many new producers. */
+    private static final int CHECK_INTERVAL = 64;
+    /** An overflow drops one of so many parts at a time. */
+    private static final int DROP_PARTS = 32;
+
+    private static final int SNAPSHOT_PARTS = 4;
+    private static final int SNAPSHOT_FORGOTTEN_MIN = 16;
+
+    private final String name;
+    private final ProducerBudget budget;
+    private final ProducerBudget.Account account;
+    private final ProducerStates states;
+    private int checkedCount;
+    private long forgottenSinceSnapshot;
+
+    BudgetedProducers(String name, ProducerBudget budget, ProducerStates states) {
+        this.name = name;
+        this.budget = budget;
+        this.account = budget.open();
+        this.states = states;
+        account.count(states.count());
+    }
+
+    ProducerStates states() {
+        return states;
+    }
+
+    ProducerBudget.Account account() {
+        return account;
+    }
+
+    /** Follows each addition to the states. */
+    void added(long nowMs) {
+        account.count(states.count());
+        if (states.count() >= checkedCount + CHECK_INTERVAL) {
+            dropOverflow(nowMs);
+        }
+    }
+
+    void expire(long expiryMs, long nowMs) {
+        forget(() -> {
+            states.expire(nowMs - expiryMs);
+            states.expireSurplus(nowMs);
+            states.expireUnnamed(nowMs - budget.idleMsMax(expiryMs));
+        });
+        dropOverflow(nowMs);
+    }
+
+    private void dropOverflow(long nowMs) {
+        if (account.isOverflowing()) {
+            forget(() -> states.expireUnnamed(nowMs - budget.idleMsMin()));
+        }
+        while (account.isOverflowing() && forget(() -> states.dropOldest(Math.ceilDiv(states.count(), DROP_PARTS)))) {
+            budget.refusals()
+                    .refuse(
+                            Limit.PRODUCER_OVERFLOW,
+                            name + " keeps only its newest " + states.count()
+                                    + " producers, because this broker has far more than max.producer.states="
+                                    + budget.statesMax());
+        }
+        checkedCount = states.count();
+    }
+
+    /** False if none was forgotten. */
+    private boolean forget(Runnable forgetting) {
+        int before = states.count();
+        forgetting.run();
+        forgottenSinceSnapshot += before - states.count();
+        account.count(states.count());
+        return states.count() < before;
+    }
+
+    /** True if a replay from the last snapshot would bring back many forgotten producers, and take them for recent. */
+    boolean needsSnapshot() {
+        return forgottenSinceSnapshot >= Math.max(SNAPSHOT_FORGOTTEN_MIN, states.count() / SNAPSHOT_PARTS);
+    }
+
+    void snapshotTaken() {
+        forgottenSinceSnapshot = 0;
+    }
+
+    /** Leaves the budget. The states stay readable. */
+    @Override
+    public void close() {
+        account.close();
+    }
+}

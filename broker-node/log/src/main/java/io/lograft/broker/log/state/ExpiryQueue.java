@@ -1,0 +1,53 @@
+package io.lograft.broker.log.state;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+
+/**
+ * Producers of one kind, the longest idle first. An append does not move its producer. That happens when the producer
+ * reaches the head, so expiry looks only at those that may be due.
+ */
+final class ExpiryQueue {
+    private static final Comparator<KnownProducer> OLDEST_FIRST = Comparator.<KnownProducer>comparingLong(
+                    producer -> producer.queuedMs)
+            .thenComparingLong(producer -> producer.queuedOffset);
+
+    private PriorityQueue<KnownProducer> queue = new PriorityQueue<>(1, OLDEST_FIRST);
+
+    void add(KnownProducer producer) {
+        producer.queuedMs = producer.appendedMs;
+        producer.queuedOffset = producer.lastOffset();
+        queue.add(producer);
+    }
+
+    int size() {
+        return queue.size();
+    }
+
+    /**
+     * Removes the producers that have been idle since before a time, down to a count. Open transactions stay.
+     *
+     * @param active takes a producer that has appended since it was queued, and queues it again
+     */
+    void expire(long beforeMs, int keptCount, Consumer<KnownProducer> expired, Consumer<KnownProducer> active) {
+        List<KnownProducer> open = new ArrayList<>();
+        while (!queue.isEmpty() && queue.size() + open.size() > keptCount && queue.element().queuedMs < beforeMs) {
+            KnownProducer producer = queue.remove();
+            if (producer.isOpen()) {
+                open.add(producer);
+            } else if (producer.appendedMs > producer.queuedMs || producer.lastOffset() > producer.queuedOffset) {
+                active.accept(producer);
+            } else {
+                expired.accept(producer);
+            }
+        }
+        open.forEach(this::add);
+    }
+
+    void trimToSize() {
+        queue = new PriorityQueue<>(queue);
+    }
+}

@@ -1,0 +1,207 @@
+package io.lograft.it.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.client.Lograft;
+import io.lograft.client.NewTopic;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.it.fixtures.Prometheus;
+import io.lograft.model.Isolation;
+import io.lograft.model.TopicPartition;
+import io.lograft.record.BatchBuilder;
+import io.lograft.record.BatchOptions;
+import io.lograft.record.Compression;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that leave state behind. With {@code -Dlograft.full=true} the trials have the sizes that the manual reports. */
+@Tag("security")
+@Timeout(600)
+final class ClientStateTest {
+    private static final boolean IS_FULL = Boolean.getBoolean("lograft.full");
+    private static final int ROUND = 250;
+    private static final int PARTITIONS = 12;
+
+    @RegisterExtension
+    final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
+
+    @TempDir
+    Path root;
+
+    private void start(String... settings) throws IOException {
+        if (IS_FULL) {
+            broker.enlarge(1, 512);
+        } else {
+            broker.configure(1, "max.producer.states=200", "max.group.state.bytes=1048576");
+        }
+        broker.start(root, settings);
+
+        try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
+            cluster.admin().createTopic(NewTopic.of("t").withPartitions(PARTITIONS));
+        }
+    }
+
+    @Test
+    void shortLivedProducersAreSlowedDownAndASteadyOneGetsNoDuplicate() throws Exception {
+        start("producer.id.expiration.min.ms=" + (IS_FULL ? 10_000 : 5_000));
+        long before = broker.liveHeapBytes(1);
+        int written = 0;
+        int refused = 0;
+        int sequence = 0;
+        long steady;
+        long offset;
+        try (KafkaPipeline scripts = connect();
+                KafkaPipeline service = connect()) {
+            steady = newProducers(service, 1).getFirst();
+            offset = write(service, steady, sequence);
+            while (written < (IS_FULL ? 2_000_000 : 300)) {
+                List<ProduceRequestData> requests = newProducers(scripts, ROUND).stream()
+                        .map(id -> produce(id, 0))
+                        .toList();
+                for (ProduceResponseData response : scripts.ask(requests, 8, ProduceResponseData.class)) {
+                    if (only(response).errorCode() == 0) {
+                        written++;
+                    } else {
+                        assertThat(only(response).errorMessage()).contains("(limit max.producer.states)");
+                        refused++;
+                    }
+                }
+                assertThat(write(service, steady, sequence)).as("a retry").isEqualTo(offset);
+                offset = write(service, steady, ++sequence);
+            }
+        }
+        report(written + " producers, " + refused + " refused", metric("lograft_producer_states"), before);
+        assertThat(metric("lograft_producer_states")).isLessThan(metric("lograft_producer_states_limit") * 5 / 4);
+        if (!IS_FULL) {
+            assertThat(broker.said(1)).contains("no new producer of address 127.0.0.1 (client id 'script')");
+        }
+
+        broker.kill(broker.ids());
+        broker.restart(broker.ids());
+        report("after a crash", metric("lograft_producer_states"), before);
+        try (Lograft cluster = Lograft.connect(broker.bootstrap())) {
+            List<TopicPartition> all = IntStream.range(0, PARTITIONS)
+                    .mapToObj(p -> new TopicPartition("t", p))
+                    .toList();
+            assertThat(cluster.admin().endOffsets(all, Isolation.UNCOMMITTED).values().stream()
+                            .mapToLong(end -> end)
+                            .sum())
+                    .isEqualTo(written + sequence + 1L);
+        }
+    }
+
+    @Test
+    void abandonedGroupsFillOnlyTheirBudget() throws Exception {
+        start("offsets.topic.num.partitions=4");
+        try (KafkaPipeline client = connect()) {
+            Eventually.holds(Operator.WAIT, "the coordinators serve", () -> {
+                client.ask(List.of(new FindCoordinatorRequestData().setKey("any")), 1, ApiMessage.class);
+                return commit(client, 0) == ROUND;
+            });
+            long before = broker.liveHeapBytes(1);
+            int accepted = 0;
+            for (int first = ROUND; first < (IS_FULL ? 200_000 : 1_000); first += ROUND) {
+                accepted += commit(client, first);
+            }
+            report("groups with 12 offsets", accepted, before);
+            assertThat(commit(client, 0)).as("commits of known groups").isEqualTo(ROUND);
+            assertThat(metric("lograft_coordinated_groups_bytes"))
+                    .isLessThan(metric("lograft_coordinated_groups_limit_bytes") + 20_000);
+            assertThat(broker.said(1)).contains("(limit max.group.state.bytes)");
+        }
+    }
+
+    private KafkaPipeline connect() throws IOException {
+        return new KafkaPipeline(broker.grpcPort(1) + 3);
+    }
+
+    private static List<ApiMessage> round(int first, IntFunction<ApiMessage> request) {
+        return IntStream.range(first, first + ROUND).mapToObj(request).toList();
+    }
+
+    /** Commits for a round of groups, and counts those that were accepted. */
+    private static int commit(KafkaPipeline client, int first) throws IOException {
+        var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName("t");
+        IntStream.range(0, PARTITIONS)
+                .forEach(p -> topic.partitions()
+                        .add(new OffsetCommitRequestData.OffsetCommitRequestPartition().setPartitionIndex(p)));
+        var requests = round(
+                first,
+                number -> new OffsetCommitRequestData()
+                        .setGroupId("group-" + number)
+                        .setTopics(List.of(topic)));
+        return (int) client.ask(requests, 7, OffsetCommitResponseData.class).stream()
+                .filter(answer ->
+                        answer.topics().getFirst().partitions().getFirst().errorCode() == 0)
+                .count();
+    }
+
+    private static List<Long> newProducers(KafkaPipeline client, int count) throws IOException {
+        return client
+                .ask(
+                        Collections.nCopies(count, new InitProducerIdRequestData().setTransactionalId(null)),
+                        1,
+                        InitProducerIdResponseData.class)
+                .stream()
+                .filter(answer -> answer.errorCode() == 0)
+                .map(InitProducerIdResponseData::producerId)
+                .toList();
+    }
+
+    private static long write(KafkaPipeline client, long id, int sequence) throws IOException {
+        var answer = only(client.ask(List.of(produce(id, sequence)), 8, ProduceResponseData.class)
+                .getFirst());
+        assertThat(answer.errorCode()).as(answer::errorMessage).isZero();
+        return answer.baseOffset();
+    }
+
+    private static ProduceRequestData produce(long id, int sequence) {
+        BatchBuilder batch = new BatchBuilder(100);
+        batch.append(System.currentTimeMillis(), null, new byte[1]);
+        byte[] bytes = batch.build(BatchOptions.idempotent(Compression.NONE, id, (short) 0, sequence));
+        var partition = new ProduceRequestData.PartitionProduceData()
+                .setIndex((int) (id % PARTITIONS))
+                .setRecords(MemoryRecords.readableRecords(ByteBuffer.wrap(bytes)));
+        ProduceRequestData request =
+                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+        request.topicData()
+                .add(new ProduceRequestData.TopicProduceData().setName("t").setPartitionData(List.of(partition)));
+        return request;
+    }
+
+    private static ProduceResponseData.PartitionProduceResponse only(ProduceResponseData response) {
+        return response.responses().iterator().next().partitionResponses().getFirst();
+    }
+
+    private long metric(String name) throws IOException {
+        return (long) Prometheus.value(Prometheus.get("http://" + broker.httpAddress(1) + "/metrics"), name + " ");
+    }
+
+    private void report(String what, long count, long heapBefore) throws IOException {
+        long heap = broker.liveHeapBytes(1);
+        System.out.printf(
+                "%s: %d kept, heap %d MiB, %d bytes each%n",
+                what, count, heap >> 20, (heap - heapBefore) / Math.max(1, count));
+    }
+}

@@ -1,0 +1,171 @@
+package io.lograft.it.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Attributes;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.lograft.client.tls.TlsFiles;
+import io.lograft.client.transport.ChannelSecurity;
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
+import io.lograft.it.fixtures.Operator;
+import io.lograft.proto.v1.LogServiceGrpc;
+import io.lograft.proto.v1.NewRecord;
+import io.lograft.proto.v1.PublishBatchRequest;
+import io.lograft.proto.v1.PublishOneRequest;
+import io.lograft.proto.v1.SubscribeRequest;
+import io.lograft.record.NamedProducerId;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A fleet of one user connects at once over TLS. Each client has its own connection and loopback address. With {@code
+ * -Dlograft.full=true} it has the size that the manual reports.
+ */
+@Tag("security")
+@Timeout(600)
+@EnabledOnOs(OS.LINUX)
+final class FleetTest {
+    private static final boolean IS_FULL = Boolean.getBoolean("lograft.full");
+    private static final int PUBLISHERS = IS_FULL ? 5_000 : 300;
+    private static final int SUBSCRIBERS = IS_FULL ? 2_000 : 20;
+
+    @RegisterExtension
+    final ClusterProcesses broker = new ClusterProcesses(1);
+
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger served = new AtomicInteger();
+    private SslContext tls;
+
+    @AfterEach
+    void disconnect() {
+        channels.forEach(ManagedChannel::shutdownNow);
+    }
+
+    @Test
+    void allPublishersAndSubscribersAreServed(@TempDir Path root) throws Exception {
+        Operator operator = new Operator(broker, root.resolve("security").toString());
+        operator.runs("security init");
+        broker.enlarge(1, IS_FULL ? 1_024 : 320);
+        broker.start(root, "security.dir=" + root.resolve("security"), "offsets.topic.num.partitions=4");
+        operator.runs("security user add web --certificate --out " + root.resolve("web"));
+        operator.runs("security grant web read,write topic:web* --group web*");
+        operator.runs("topic create web-events -p 12");
+        operator.runs("topic create web-news -p 1");
+        tls = ChannelSecurity.context(new TlsFiles(root.resolve("web"), any -> {})::content);
+        serve("first publisher", 1, number -> publish("web-news", number));
+
+        serve("publishers", PUBLISHERS, number -> publish("web-events", number));
+        serve("subscribers", SUBSCRIBERS, this::subscribe);
+
+        assertThat(broker.said(1)).doesNotContain("(limit ");
+    }
+
+    private void serve(String kind, int count, IntConsumer client) throws IOException {
+        long before = broker.liveHeapBytes(1);
+        long beganNs = System.nanoTime();
+        served.set(0);
+        IntStream.range(0, count).forEach(client);
+        Eventually.holds(
+                Duration.ofMinutes(2),
+                "the " + kind + " are served",
+                () -> served.get() >= count || !failures.isEmpty());
+        long seconds = Duration.ofNanos(System.nanoTime() - beganNs).toSeconds();
+        long heap = broker.liveHeapBytes(1);
+        System.out.printf(
+                "%d %s in %d s: heap %d MiB, %d KiB each%n",
+                served.get(), kind, seconds, heap >> 20, (heap - before) / count / 1_024);
+        assertThat(failures.peek()).isNull();
+    }
+
+    /** Publishes one record as the packages do, and stays connected. */
+    private void publish(String topic, int number) {
+        connect()
+                .publishBatch(counting(response -> response.getFailedCount() == 0))
+                .onNext(PublishBatchRequest.newBuilder()
+                        .setProducerName("web-" + number)
+                        .setFirstSequence(NamedProducerId.TEMPORARY_FROM)
+                        .addRecords(PublishOneRequest.newBuilder()
+                                .setTopic(topic)
+                                .setRecord(NewRecord.newBuilder().setValue(ByteString.copyFromUtf8("x"))))
+                        .build());
+    }
+
+    private void subscribe(int number) {
+        connect()
+                .subscribe(counting(response -> response.getRecordsCount() > 0))
+                .onNext(SubscribeRequest.newBuilder()
+                        .setStart(SubscribeRequest.Start.newBuilder()
+                                .addTopics("web-news")
+                                .setGroup("web-" + number)
+                                .setSessionTimeoutMs(45_000)
+                                .setCreditBytes(1 << 20))
+                        .build());
+    }
+
+    private LogServiceGrpc.LogServiceStub connect() {
+        SocketAddress own =
+                new InetSocketAddress("127.1." + channels.size() / 250 + "." + (channels.size() % 250 + 1), 0);
+        channels.add(NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.grpcPort(1)))
+                .sslContext(tls)
+                .directExecutor()
+                .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
+                    @Override
+                    public SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
+                        return own;
+                    }
+                })
+                .build());
+        return LogServiceGrpc.newStub(channels.getLast()).withWaitForReady();
+    }
+
+    private <R> StreamObserver<R> counting(Predicate<R> isServed) {
+        return new StreamObserver<>() {
+            private boolean isCounted;
+
+            @Override
+            public void onNext(R response) {
+                if (!isCounted && isServed.test(response)) {
+                    isCounted = true;
+                    served.incrementAndGet();
+                }
+            }
+
+            @Override
+            public void onError(Throwable cause) {
+                failures.add(cause);
+            }
+
+            @Override
+            public void onCompleted() {
+                failures.add(new AssertionError("the broker ended a stream"));
+            }
+        };
+    }
+}
