@@ -34,6 +34,12 @@ export class LograftError extends Error {
   }
 }
 
+/** True if a stream that ended with this error has written nothing: at these limits a broker does not admit it. */
+export function refusesStream(error: unknown): boolean {
+  const limit = /\(limit (publish-streams|open-calls|max\.connections(\.per\.ip)?)\)$/;
+  return error instanceof LograftError && error.code === "BUSY" && limit.test(error.message);
+}
+
 export function ofFailure(failure: { code: string | number; message: string }): LograftError {
   return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), inOwnWords(failure.message));
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Connection, Retries } from "./connection";
-import { known, LograftError, ofFailure } from "./errors";
+import { known, LograftError, ofFailure, refusesStream } from "./errors";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import type { PublishResponse__Output } from "./generated/lograft/v1/PublishResponse";
 import { inBatches, oneByOne, type PublishStream } from "./publish-streams";
@@ -21,6 +21,9 @@ const RECORD_OVERHEAD_BYTES = 500;
 const RECORD_BYTES_MAX = (16 << 20) - 1024;
 // An open stream keeps the process alive, so an idle one is closed.
 const IDLE_MS = 5_000;
+// Sequences from here on tell brokers that the name ends with this process, so they may forget it after ten idle minutes.
+const TEMPORARY_FROM = 0x3a5c_8000_0000;
+const TEMPORARY_TIMEOUT_MS_MAX = 300_000;
 
 /** Is told the outcome of a record, once. */
 export interface Outcome {
@@ -36,6 +39,7 @@ interface Batch {
   size: number;
   /** How many records, from the first on, have their outcome. */
   settled: number;
+  mayBeWritten?: boolean;
 }
 
 /**
@@ -63,7 +67,9 @@ export class Publisher {
     private readonly connection: Connection,
     private readonly timeoutMs: number,
     private readonly bufferBytes: number,
-  ) {}
+  ) {
+    if (timeoutMs <= TEMPORARY_TIMEOUT_MS_MAX) this.#sequence = this.#settled = TEMPORARY_FROM;
+  }
 
   publish(message: Message): Promise<Published> {
     return new Promise((resolve, reject) => this.add(message, { resolve, reject }));
@@ -132,7 +138,8 @@ export class Publisher {
         } else if (error instanceof LograftError && retries.allows(error)) {
           this.#takesBatches = true; // The next broker may be newer.
           const reason = `no acknowledgement within ${this.timeoutMs} ms, so it may be written: ${error.message}`;
-          this.#giveUp(performance.now(), new LograftError("OUTCOME_UNKNOWN", reason));
+          const inDoubt = new LograftError("OUTCOME_UNKNOWN", reason);
+          this.#giveUp(performance.now(), inDoubt, refusesStream(error) ? error : inDoubt);
           await retries.pause("publishing", error);
         } else {
           this.#giveUp(Infinity, error);
@@ -148,6 +155,7 @@ export class Publisher {
     const stream = (this.#takesBatches ? inBatches : oneByOne)(link);
     this.#stream = stream;
     let producerName = this.#name;
+    let isAnswered = false;
     // After a failure the stream may refuse that partition for good, so further records take a new one.
     let isSpent = false;
     try {
@@ -159,6 +167,7 @@ export class Publisher {
         }
         await stream.changed(IDLE_MS);
         for (let results = stream.poll(); results; results = stream.poll()) {
+          isAnswered = true;
           for (const result of results) isSpent = !this.#onResult(result) || isSpent;
           retries.succeeded();
         }
@@ -168,6 +177,9 @@ export class Publisher {
         await nextTurn();
       }
     } catch (error) {
+      if (isAnswered || !refusesStream(error)) {
+        for (const batch of this.#batches.slice(0, this.#inFlight)) batch.mayBeWritten = true;
+      }
       if (known(error).retriable) this.connection.avoid(link);
       throw error;
     } finally {
@@ -189,8 +201,11 @@ export class Publisher {
   }
 
   /** Fails the records whose deadline is before `due`. */
-  #giveUp(due: number, error: unknown): void {
-    while (this.#batches.length > 0 && this.#batches[0].openedAt + this.timeoutMs <= due) this.#settleOldest().reject(error);
+  #giveUp(due: number, error: unknown, ifNotWritten = error): void {
+    while (this.#batches.length > 0 && this.#batches[0].openedAt + this.timeoutMs <= due) {
+      const { mayBeWritten } = this.#batches[0];
+      this.#settleOldest().reject(mayBeWritten ? error : ifNotWritten);
+    }
   }
 
   #settleOldest(): Outcome {

@@ -11,6 +11,7 @@ exports.scriptedConnection = (...scripts) => {
     const requests = [];
     const broker = {
       answer: (response) => call.emit("data", response),
+      refuse: (details) => call.emit("error", { details, metadata: { get: () => [Buffer.from("ERROR_CODE_BUSY\x12\nlograft.io")] } }),
       die: (code = status.UNAVAILABLE) => call.emit("error", { code, details: "the broker is gone" }),
     };
     call.write = (request) => {

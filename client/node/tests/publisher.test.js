@@ -81,3 +81,14 @@ test("a record that runs out of time may be written", async () => {
 
   assert.match(outcome, /^OUTCOME_UNKNOWN/);
 });
+
+test("a record whose stream is refused is not written", async () => {
+  const refused = (limit) => offsets(scriptedConnection((_, broker) => broker.refuse(`full (limit ${limit})`)), 1, { timeoutMs: 0 });
+
+  assert.match((await refused("publish-streams"))[0], /^BUSY/);
+  assert.match((await refused("request-memory"))[0], /^OUTCOME_UNKNOWN/);
+});
+
+test("with the default timeout, sequences mark the name as temporary", async () => {
+  assert.deepEqual(await offsets(scriptedConnection(answers()), 1, { timeoutMs: 120_000 }), [0x3a5c_8000_0001]);
+});

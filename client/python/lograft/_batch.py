@@ -19,6 +19,7 @@ class Batch:
         self.opened_at = opened_at
         self.count = 0
         self.size = 0
+        self.may_be_written = False
         self._first_sequence = first_sequence
         self._encoded: list[bytes] = []
         self._topics: list[str] = []

@@ -18,6 +18,9 @@ _RETRIABLE = frozenset(
     """.split()
 )
 
+# At these limits a broker refuses a stream before it writes any of its records.
+_ADMISSION_LIMIT = re.compile(r"\(limit (publish-streams|open-calls|max\.connections(\.per\.ip)?)\)$")
+
 _CODES_OF_GRPC = {
     "UNAUTHENTICATED": "UNAUTHENTICATED",
     "UNIMPLEMENTED": "UNSUPPORTED_VERSION",
@@ -47,6 +50,11 @@ class LograftError(Exception):
     def retriable(self) -> bool:
         """True if the same request may succeed later."""
         return self.code in _RETRIABLE
+
+
+def refuses_stream(error: LograftError) -> bool:
+    """True if a stream that ended with this error has written nothing."""
+    return error.code == "BUSY" and bool(_ADMISSION_LIMIT.search(error.message))
 
 
 def of_failure(failure: common_pb2.Failure) -> LograftError:

@@ -9,7 +9,7 @@ from concurrent.futures import Future
 
 from ._batch import Batch, Outcome
 from ._connection import Connection, Link, Retries
-from ._errors import LograftError, of_failure
+from ._errors import LograftError, of_failure, refuses_stream
 from ._records import Published
 from .v1 import log_service_pb2 as log
 
@@ -23,6 +23,11 @@ _BATCH_SECONDS = 1.0
 _IN_FLIGHT_MAX = 5
 # A larger request would end the whole stream.
 _RECORD_BYTES_MAX = (16 << 20) - 1024
+# An idle stream is closed, which frees its place at the broker.
+_IDLE_SECONDS = 30.0
+# Sequences from here on tell brokers that the name ends with this process, so they may forget it after ten idle minutes.
+_TEMPORARY_FROM = 0x3A5C_8000_0000
+_TEMPORARY_TIMEOUT_MAX = 300.0
 
 
 class Publisher:
@@ -43,8 +48,8 @@ class Publisher:
         """The last of the unsent batches, if it has never been sent."""
         self._sending_on: Link | None = None
         self._takes_batches = True
-        self._sequence = 0
-        self._settled = 0
+        self._sequence = _TEMPORARY_FROM if timeout <= _TEMPORARY_TIMEOUT_MAX else 0
+        self._settled = self._sequence
         self._bytes = 0
         self._unreported: LograftError | None = None
         self._is_closed = False
@@ -124,17 +129,22 @@ class Publisher:
     def _stream(self, retries: Retries) -> None:
         link = self._connection.open()
         self._sending_on = link
+        is_answered = is_refused = False
         try:
             for response in (_in_batches if self._takes_batches else _one_by_one)(link, self._requests(link)):
+                is_answered = True
                 self._on_response(response)
                 retries.succeeded()
         except LograftError as error:
+            is_refused = not is_answered and refuses_stream(error)
             if error.retriable:
                 self._connection.avoid(link)
             raise
         finally:
             with self._lock:
                 self._sending_on = None
+                for batch in self._in_flight:
+                    batch.may_be_written |= not is_refused
                 self._unsent.extendleft(reversed(self._in_flight))
                 self._in_flight.clear()
                 self._changed.notify_all()
@@ -149,7 +159,9 @@ class Publisher:
         name = self._name
         while True:
             with self._lock:
-                self._changed.wait_for(is_due)
+                while not self._changed.wait_for(is_due, _IDLE_SECONDS):
+                    if not self._in_flight:
+                        return
                 if self._sending_on is not link or not self._unsent:
                     return
                 batch = self._take_unsent()
@@ -190,8 +202,9 @@ class Publisher:
 
     def _give_up(self, due: float, cause: LograftError) -> None:
         """Fails the records whose deadline is before `due`."""
+        in_doubt = cause
         if cause.retriable:
-            cause = LograftError(
+            in_doubt = LograftError(
                 "OUTCOME_UNKNOWN", f"no acknowledgement within {self._timeout:g} s, so it may be written: {cause}"
             )
         with self._lock:
@@ -199,7 +212,8 @@ class Publisher:
             while self._unsent and self._unsent[0].opened_at + self._timeout <= due:
                 late.append(self._take_unsent())
         for batch in late:
-            self._settle(batch, [cause] * batch.unsettled, cause)
+            error = cause if refuses_stream(cause) and not batch.may_be_written else in_doubt
+            self._settle(batch, [error] * batch.unsettled, error)
 
     def _settle(self, batch: Batch, outcomes: Sequence[Outcome], first_error: LograftError | None) -> None:
         batch.settle(outcomes)

@@ -106,6 +106,33 @@ class PublisherTest(unittest.TestCase):
 
         self.assertRaisesRegex(LograftError, "OUTCOME_UNKNOWN", self.publisher.flush)
 
+    def test_a_record_whose_stream_is_refused_is_not_written(self):
+        def refuses(requests):
+            next(requests)
+            self.publisher._timeout = 0.0
+            raise LograftError("BUSY", "too many (limit publish-streams)")
+
+        def dies(requests):
+            next(requests)
+            raise death()
+
+        self.publish(ScriptedConnection(refuses), 1)
+        self.assertRaisesRegex(LograftError, "^BUSY", self.publisher.flush)
+        self.publish(ScriptedConnection(dies, refuses), 1)
+        self.assertRaisesRegex(LograftError, "^OUTCOME_UNKNOWN", self.publisher.flush)
+
+    def test_an_idle_stream_ends_and_the_next_one_continues_its_temporary_sequences(self):
+        has_ended = threading.Event()
+
+        def ends(requests):
+            yield from answers()(requests)
+            has_ended.set()
+
+        with mock.patch("lograft._publisher._IDLE_SECONDS", 0.001):
+            self.publish(ScriptedConnection(ends, answers()), 1, timeout=120.0)
+            self.assertTrue(has_ended.wait(60))
+        self.assertEqual(self.publisher.publish("orders", encode("orders", "x")).result().offset, 0x3A5C_8000_0002)
+
     def test_futures_work_whether_they_are_first_used_before_or_after_the_response(self):
         may_answer, called = threading.Event(), []
 
