@@ -40,7 +40,7 @@ public final class LogDirectory implements AutoCloseable {
     /** The ids of the directory and its owner, from {@code meta.properties}. */
     public record Identity(String clusterId, String directoryId, int brokerId, long brokerEpoch) {}
 
-    /** Whether the last process stopped cleanly, and whether the machine has run without a reboot since. */
+    /** Whether the last process stopped cleanly, and whether the machine has kept the page cache since. */
     public record LastStop(boolean isClean, boolean isSameBoot) {}
 
     /**
@@ -73,6 +73,9 @@ public final class LogDirectory implements AutoCloseable {
     private final FileStore store;
     private final Closeable lock;
     private final String bootId;
+    /** Names the life of the page cache, which ends with a reboot or with the mount. */
+    private final String cacheId;
+
     private final LastStop lastStop;
     private final OffsetTable recoveryPoints;
     private final OffsetTable highWatermarks;
@@ -82,18 +85,21 @@ public final class LogDirectory implements AutoCloseable {
     private boolean hasFailed;
     private boolean isLossKnown;
 
-    private LogDirectory(FileStore store, Closeable lock, String bootId) throws IOException {
+    private LogDirectory(FileStore store, Closeable lock, String bootId, String mountId) throws IOException {
         this.store = store;
         this.lock = lock;
         this.bootId = bootId;
+        this.cacheId = mountId.isEmpty() ? bootId : bootId + "/" + mountId;
         this.journals = new DirectoryJournals(store);
         if (!bootId.isEmpty() && bootId.equals(WholeFile.readText(store, FAILED_BOOT_ID))) {
             throw new IOException(store + ": an fsync failed since the machine was started; it is not to be trusted"
                     + " before the next start of the machine (remove " + FAILED_BOOT_ID + " to override)");
         }
         this.identity = IdentityFile.read(store);
+        String recorded = WholeFile.readText(store, BOOT_ID);
+        // Versions before 0.5.0 have recorded the boot alone.
         this.lastStop = new LastStop(
-                store.exists(CLEAN), !bootId.isEmpty() && bootId.equals(WholeFile.readText(store, BOOT_ID)));
+                store.exists(CLEAN), !bootId.isEmpty() && (recorded.equals(cacheId) || recorded.equals(bootId)));
         this.recoveryPoints = OffsetTable.read(store, RECOVERY_POINTS);
         this.highWatermarks = OffsetTable.read(store, HIGH_WATERMARKS);
         this.logStarts = OffsetTable.read(store, LOG_STARTS);
@@ -106,11 +112,16 @@ public final class LogDirectory implements AutoCloseable {
      * @throws IOException if another process holds it, its last fsync failed under this boot id, or it cannot be read
      */
     public static LogDirectory open(FileStore store, String bootId) throws IOException {
+        return open(store, bootId, "");
+    }
+
+    /** The same with the identity of this mount of the file system. A new mount counts as a reboot. */
+    public static LogDirectory open(FileStore store, String bootId, String mountId) throws IOException {
         Closeable lock = store.lock(LOCK)
                 .orElseThrow(
                         () -> new InUseException(store + " is in use by another process, which holds its " + LOCK));
         try {
-            return new LogDirectory(store, lock, bootId);
+            return new LogDirectory(store, lock, bootId, mountId);
         } catch (IOException e) {
             lock.close();
             throw e;
@@ -145,7 +156,7 @@ public final class LogDirectory implements AutoCloseable {
     public void beginWriting() throws IOException {
         isLossKnown = identity.isEmpty() || lastStop.isClean() || lastStop.isSameBoot();
         if (isLossKnown) {
-            WholeFile.replaceText(store, BOOT_ID, bootId);
+            WholeFile.replaceText(store, BOOT_ID, cacheId);
         }
         store.delete(CLEAN);
         for (String name : store.list("")) {
@@ -162,7 +173,7 @@ public final class LogDirectory implements AutoCloseable {
      */
     public void lossesReported() throws IOException {
         if (!isLossKnown) {
-            WholeFile.replaceText(store, BOOT_ID, bootId);
+            WholeFile.replaceText(store, BOOT_ID, cacheId);
             isLossKnown = true;
         }
     }

@@ -17,6 +17,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -242,5 +243,18 @@ final class LogDirectoryTest {
         assertThat(again.checkpointedHighWatermark(A)).isEqualTo(40);
         assertThat(again.checkpointedHighWatermark(new TopicPartition("other", 0)))
                 .isZero();
+    }
+
+    @Test
+    void aNewMountCountsAsAReboot() throws IOException {
+        FaultyFileStore disk = new FaultyFileStore();
+        List<Boolean> keptCaches = new ArrayList<>();
+        for (String mount : List.of("", "7", "7", "8", "")) {
+            try (LogDirectory opened = LogDirectory.open(disk, "boot", mount)) {
+                keptCaches.add(opened.lastStop().isSameBoot());
+                opened.beginWriting();
+            }
+        }
+        assertThat(keptCaches).containsExactly(false, true, true, false, false);
     }
 }

@@ -15,6 +15,11 @@ public interface Disk {
     /** Changes with each start of the machine; empty where the platform does not tell. */
     String bootId() throws IOException;
 
+    /** Changes when the file system loses its page cache without a reboot; empty where the platform does not tell. */
+    default String mountId() throws IOException {
+        return "";
+    }
+
     /** The id of a directory that has never been used. */
     DirectoryId newId();
 

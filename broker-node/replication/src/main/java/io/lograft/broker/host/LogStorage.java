@@ -38,7 +38,7 @@ public final class LogStorage implements AutoCloseable {
 
     /** Locks the directory; fails where it is in use, or belongs to another broker. */
     static LogStorage open(BrokerId broker, Disk disk) throws IOException {
-        LogDirectory directory = LogDirectory.open(disk.open(), disk.bootId());
+        LogDirectory directory = LogDirectory.open(disk.open(), disk.bootId(), disk.mountId());
         try {
             Optional<LogDirectory.Identity> identity = directory.identity();
             if (identity.isPresent() && identity.get().brokerId() != broker.value()) {

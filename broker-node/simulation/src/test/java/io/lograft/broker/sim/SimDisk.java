@@ -38,6 +38,7 @@ final class SimDisk implements Disk {
     private FaultyFileStore oldCopy;
     private int boots = 1;
     private DiskTimer timer;
+    private int mounts = 1;
 
     SimDisk(SimWorld world, Mutation mutation, String name, LongSupplier wallMs) {
         this.world = world;
@@ -67,6 +68,11 @@ final class SimDisk implements Disk {
     @Override
     public DiskTimer timer() {
         return timer;
+    }
+
+    @Override
+    public String mountId() {
+        return "mount-" + mounts;
     }
 
     @Override
@@ -130,7 +136,11 @@ final class SimDisk implements Disk {
 
     void losePower(FaultyFileStore.Loss loss) {
         files.crash(loss, world.nextLong());
-        boots++;
+        mounts++;
+        // Every other time only the volume drops out, and is mounted again. A failed disk needs a reboot.
+        if (mounts % 2 == 1 || files.exists(FAILED)) {
+            boots++;
+        }
     }
 
     void wipe() {

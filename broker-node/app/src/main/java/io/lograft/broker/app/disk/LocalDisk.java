@@ -44,6 +44,11 @@ public record LocalDisk(Path path, OpenFiles openFiles, DiskTimer timer) impleme
     }
 
     @Override
+    public String mountId() throws IOException {
+        return new MountIds(Path.of("/sys")).of(path);
+    }
+
+    @Override
     public DirectoryId newId() {
         return new DirectoryId(UUID.randomUUID());
     }
