@@ -9,8 +9,8 @@ import picocli.CommandLine.Spec;
 /** {@code log …}. */
 @Command(
         name = "log",
-        description = "Show and check files of a broker on this machine.",
-        subcommands = LogDumpCommand.class)
+        description = "Show, check and repair files of a broker on this machine.",
+        subcommands = {LogDumpCommand.class, LogRepairCommand.class})
 public final class LogCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -51,7 +51,7 @@ class JournalRecoveryTest {
     Path directory;
 
     @Test
-    void acknowledgedRecordsComeBackFromTheJournalsAndADamagedOneLosesItsReplicas() throws Exception {
+    void acknowledgedRecordsComeBackFromTheJournalsAndADamagedBlockLosesItsReplicas() throws Exception {
         brokers.start(directory);
         List<String> written = write();
 
@@ -68,7 +68,7 @@ class JournalRecoveryTest {
         }
         brokers.restart(brokers.ids());
 
-        assertThat(brokers.said(3)).contains("this replica is lost", "relies on this journal");
+        assertThat(brokers.said(3)).contains("this replica is lost", ".log is damaged at position");
         assertThat(brokers.said(1) + brokers.said(2)).doesNotContain("this replica is lost");
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             awaitInSync(cluster);

@@ -49,12 +49,15 @@ class JournalRescueTest {
                 PATIENCE, "the broker keeps the files", () -> brokers.said(1).contains("damaged files are kept"));
         assertThat(brokers.said(1)).contains("relies on this journal");
 
+        assertThat(lograft("log", "repair", logs.toString()).status())
+                .as("beside a running broker")
+                .isNotZero();
         brokers.stop(BROKER);
-        Files.delete(fileIn(partition, ".journaled"));
+
         assertThat(lograft("log", "dump", "--verify", partition.toString()).status())
                 .isNotZero();
-        Files.delete(logs.resolve("recovery-point-offset-checkpoint"));
-        Files.delete(logs.resolve("replication-offset-checkpoint"));
+        assertThat(lograft("log", "repair", logs.toString()).orFail()).contains("orders-0 ends at offset 2", "-kept");
+        lograft("log", "dump", "--verify", partition.toString()).orFail();
         brokers.restart(BROKER);
         lograft("topic", "elect-leader", TOPIC, "--partition", "0", "--unclean").orFail();
 

@@ -93,6 +93,8 @@ public final class LogDump {
                 PartitionDump.dump(out, journals, child);
             } else if (name.matches(".*-(new|delete|future|copying|stray)")) {
                 out.notice(child, -1, -1, "a partition that is being created, moved or deleted");
+            } else if (name.endsWith("-kept")) {
+                out.notice(child, -1, -1, "records that an unclean election or a repair has given up");
             } else if (name.endsWith("-damaged")) {
                 out.notice(child, -1, -1, "a damaged log that is set aside until its replica is in sync");
             } else if (MetadataDump.isMetadata(child)) {
@@ -105,7 +107,15 @@ public final class LogDump {
 
     /** Files without content to show. */
     private static boolean isOurs(String name) {
-        return Set.of(".lock", ".reserve", ".security", ".secured", ".kafka-variables", ".remote-storage")
+        return Set.of(
+                                ".lock",
+                                ".reserve",
+                                ".security",
+                                ".secured",
+                                ".kafka-variables",
+                                ".remote-storage",
+                                "repaired-logs",
+                                "scrub-checkpoint")
                         .contains(name)
                 || name.matches("(broker\\.out|audit\\.jsonl)(\\.[0-9])?")
                 || name.endsWith(".tmp");

@@ -19,6 +19,8 @@ final class JournalReplay {
     private final PartitionFiles files;
     private final List<JournalMark> marks;
     private long endOffset;
+    /** From here on the log may lack batches that a damaged block had, even below its recovery point. */
+    private long doubtfulFrom = Long.MAX_VALUE;
 
     private JournalReplay(PartitionFiles files) throws IOException {
         this.files = files;
@@ -28,9 +30,19 @@ final class JournalReplay {
     /**
      * Completes and forces the segments that rely on a journal.
      *
-     * @throws CorruptLogException if such a journal is damaged or missing
+     * @throws CorruptLogException if damage of such a journal hides where the log has ended
      */
     static JournalReplay run(PartitionFiles files, DirectoryJournals journals) throws IOException {
+        JournalReplay replay = new JournalReplay(files);
+        for (JournalMark mark : replay.marks) {
+            replay.replay(mark, journals);
+            replay.requireKnownEnd(mark, journals);
+        }
+        return replay;
+    }
+
+    /** Replays the entries that are left, for a log whose loss is accepted. */
+    static JournalReplay salvage(PartitionFiles files, DirectoryJournals journals) throws IOException {
         JournalReplay replay = new JournalReplay(files);
         for (JournalMark mark : replay.marks) {
             replay.replay(mark, journals);
@@ -38,7 +50,7 @@ final class JournalReplay {
         return replay;
     }
 
-    private void replay(JournalMark mark, DirectoryJournals journals) throws IOException {
+    private void requireKnownEnd(JournalMark mark, DirectoryJournals journals) throws IOException {
         Optional<String> damage = journals.damageOf(mark);
         if (damage.isPresent()) {
             throw new CorruptLogException(
@@ -47,6 +59,13 @@ final class JournalReplay {
                     mark.segmentBase(),
                     damage.get() + "; " + files.directory() + " relies on this journal");
         }
+    }
+
+    private void replay(JournalMark mark, DirectoryJournals journals) throws IOException {
+        journals.missingEndOf(mark).ifPresent(end -> {
+            endOffset = Math.max(endOffset, end);
+            doubtfulFrom = Math.min(doubtfulFrom, mark.segmentBase());
+        });
         String path = files.path(mark.segmentBase(), PartitionFiles.LOG_SUFFIX);
         if (!files.store().exists(path)) {
             // The recovery finds out by the end offset whether records are missing.
@@ -93,7 +112,8 @@ final class JournalReplay {
                 known.recoveryPoint(),
                 known.highWatermark(),
                 known.logStartOffset(),
-                endOffset);
+                endOffset,
+                doubtfulFrom);
     }
 
     /** The log is recovered, and no longer relies on a journal. */

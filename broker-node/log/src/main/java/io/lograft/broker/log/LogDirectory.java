@@ -9,7 +9,9 @@ import io.lograft.broker.log.io.FittedName;
 import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.log.journal.DirectoryJournals;
 import io.lograft.broker.log.journal.LogJournal;
+import io.lograft.broker.log.state.EpochHistory;
 import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.Closeable;
@@ -20,8 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * One log directory of the broker, locked by this process. Used by one thread at a time, except for
@@ -68,7 +72,9 @@ public final class LogDirectory implements AutoCloseable {
     private static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
     private static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     private static final String LOG_STARTS = "log-start-offset-checkpoint";
-    private static final String NEW_SUFFIX = "-new";
+    private static final String REPAIRED = "repaired-logs";
+
+    static final String NEW_SUFFIX = "-new";
 
     private final FileStore store;
     private final Closeable lock;
@@ -81,6 +87,7 @@ public final class LogDirectory implements AutoCloseable {
     private final OffsetTable highWatermarks;
     private final OffsetTable logStarts;
     private final DirectoryJournals journals;
+    private final Set<TopicPartition> repaired = new TreeSet<>();
     private Optional<Identity> identity;
     private boolean hasFailed;
     private boolean isLossKnown;
@@ -103,6 +110,7 @@ public final class LogDirectory implements AutoCloseable {
         this.recoveryPoints = OffsetTable.read(store, RECOVERY_POINTS);
         this.highWatermarks = OffsetTable.read(store, HIGH_WATERMARKS);
         this.logStarts = OffsetTable.read(store, LOG_STARTS);
+        WholeFile.readText(store, REPAIRED).lines().forEach(line -> parse(line).ifPresent(repaired::add));
     }
 
     /**
@@ -172,6 +180,9 @@ public final class LogDirectory implements AutoCloseable {
      * a later start need not find that out again.
      */
     public void lossesReported() throws IOException {
+        if (!repaired.isEmpty() && store.delete(REPAIRED)) {
+            store.syncDirectory("");
+        }
         if (!isLossKnown) {
             WholeFile.replaceText(store, BOOT_ID, cacheId);
             isLossKnown = true;
@@ -254,15 +265,10 @@ public final class LogDirectory implements AutoCloseable {
      */
     public PartitionLog openPartition(TopicPartition name, LogConfig config, long nowMs) throws IOException {
         PartitionFiles files = new PartitionFiles(store, name.toString());
-        LogRecovery.Known known = new LogRecovery.Known(
-                lastStop.isClean(),
-                recoveryPoints.offset(name),
-                highWatermarks.offset(name),
-                logStarts.offset(name, -1),
-                0);
+
         JournalReplay replay = JournalReplay.run(files, journals);
-        PartitionLog log =
-                new PartitionLog(name, files, config, LogRecovery.open(files, config, replay.addTo(known), nowMs));
+        PartitionLog log = new PartitionLog(
+                name, files, config, LogRecovery.open(files, config, replay.addTo(known(name)), nowMs));
         try {
             replay.finish();
         } catch (IOException failed) {
@@ -270,6 +276,43 @@ public final class LogDirectory implements AutoCloseable {
             throw failed;
         }
         return log;
+    }
+
+    private LogRecovery.Known known(TopicPartition name) {
+        return new LogRecovery.Known(
+                lastStop.isClean(),
+                recoveryPoints.offset(name),
+                highWatermarks.offset(name),
+                logStarts.offset(name, -1),
+                0,
+                Long.MAX_VALUE);
+    }
+
+    /**
+     * Makes a log that {@link #openPartition} refuses usable again, see {@link LogRepair}. Empty for a log that opens. For a
+     * tool, which does not call {@link #beginWriting}.
+     */
+    public Optional<LogRepair.Repaired> repair(TopicPartition name, long nowMs) throws IOException {
+        try {
+            openPartition(name, LogConfig.DEFAULTS, nowMs).abandon();
+            return Optional.empty();
+        } catch (CorruptLogException damage) {
+            // The loss is recorded first, or the next broker would vouch for a log that lacks records.
+            repaired.add(name);
+            store.delete(CLEAN);
+            WholeFile.replaceText(
+                    store,
+                    REPAIRED,
+                    repaired.stream().map(TopicPartition::toString).collect(Collectors.joining("\n")));
+            PartitionFiles files = new PartitionFiles(store, name.toString());
+            return Optional.of(LogRepair.run(
+                    name, files, JournalReplay.salvage(files, journals), known(name), damage.getMessage(), nowMs));
+        }
+    }
+
+    /** True if the log was repaired, and the cluster had not learnt of that when the directory was opened. */
+    public boolean wasRepaired(TopicPartition name) {
+        return repaired.contains(name);
     }
 
     /**
@@ -319,11 +362,13 @@ public final class LogDirectory implements AutoCloseable {
         return journals.hasFormer();
     }
 
-    /** With the damaged logs that are set aside, because they need their journals too. */
+    /** With the damaged logs that are set aside or kept, because they need their journals too. */
     private List<String> partitionDirectories() throws IOException {
-        return Stream.concat(
-                        names().stream().map(TopicPartition::toString), new DamagedLogs(store).list().keySet().stream())
-                .toList();
+        List<String> all = new ArrayList<>();
+        names().forEach(name -> all.add(name.toString()));
+        all.addAll(new DamagedLogs(store).list().keySet());
+        all.addAll(new KeptLogs(store).list());
+        return all;
     }
 
     /** True for a file of a partition that its next opening deletes, and another thread may be deleting now. */
@@ -375,6 +420,26 @@ public final class LogDirectory implements AutoCloseable {
         journals.keepFor(name.toString());
         new DamagedLogs(store).add(name, topicId);
         forgetCheckpoints(name);
+    }
+
+    /**
+     * Moves the {@link DamagedLogs} of a partition to the {@link KeptLogs}, if they are older than an unclean election.
+     * Returns their new names.
+     */
+    public List<String> keepDamaged(TopicPartition name, TopicId topicId, int uncleanEpoch) throws IOException {
+        List<String> kept = new ArrayList<>();
+        for (Map.Entry<String, PartitionId> log : new DamagedLogs(store).list().entrySet()) {
+            if (log.getValue().equals(new PartitionId(topicId, name.partition()))
+                    && new PartitionFiles(store, log.getKey())
+                                    .readEpochs()
+                                    .orElse(EpochHistory.EMPTY)
+                                    .lastEpoch()
+                            < uncleanEpoch) {
+                journals.keepFor(log.getKey());
+                kept.add(new KeptLogs(store).adopt(log.getKey(), name, topicId));
+            }
+        }
+        return kept;
     }
 
     private void forgetCheckpoints(TopicPartition name) {

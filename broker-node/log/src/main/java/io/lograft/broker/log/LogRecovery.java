@@ -36,8 +36,26 @@ final class LogRecovery {
      * @param isClean true if the last process closed all logs and everything was flushed
      * @param logStartOffset -1 if it is not known
      * @param journaledEnd where the batches end that a journal has for the log; these are newer than any truncation
+     * @param doubtfulFrom from this offset on the batches are verified, whatever the recovery point says
      */
-    record Known(boolean isClean, long recoveryPoint, long highWatermark, long logStartOffset, long journaledEnd) {
+    record Known(
+            boolean isClean,
+            long recoveryPoint,
+            long highWatermark,
+            long logStartOffset,
+            long journaledEnd,
+            long doubtfulFrom) {
+        /** The batches below this offset need not be read. */
+        private long trustedEnd() {
+            return Math.min(recoveryPoint, doubtfulFrom);
+        }
+
+        /** The same for a log that may end at this offset. */
+        Known cutAt(long offset) {
+            return new Known(
+                    false, recoveryPoint, highWatermark, logStartOffset, Math.min(journaledEnd, offset), doubtfulFrom);
+        }
+
         /** All below this offset was durable. */
         private long keptEnd() {
             return Math.max(journaledEnd, Math.max(recoveryPoint, highWatermark));
@@ -50,7 +68,8 @@ final class LogRecovery {
                     Math.min(recoveryPoint, offset),
                     Math.min(highWatermark, offset),
                     isClean ? logStartOffset : Math.min(logStartOffset, offset),
-                    journaledEnd);
+                    journaledEnd,
+                    doubtfulFrom);
         }
     }
 
@@ -174,7 +193,7 @@ final class LogRecovery {
 
     /** False if the segment was cut and the segments after it do not count. */
     private boolean load(Segment segment, long nextBase) throws IOException {
-        boolean isTrusted = known.isClean() || (nextBase >= 0 && nextBase <= known.recoveryPoint());
+        boolean isTrusted = known.isClean() || (nextBase >= 0 && nextBase <= known.trustedEnd());
         if (isTrusted && restore(segment, nextBase)) {
             requireEnd(segment, nextBase, null);
             return true;
@@ -262,7 +281,7 @@ final class LogRecovery {
      */
     private String scan(Segment segment, long nextBase, boolean isTrusted) throws IOException {
         Optional<SegmentSummary> begin =
-                isTrusted ? Optional.empty() : snapshots.newestSummary(segment.baseOffset(), known.recoveryPoint());
+                isTrusted ? Optional.empty() : snapshots.newestSummary(segment.baseOffset(), known.trustedEnd());
         if (begin.isPresent() && segment.resumeBehind(begin.get())) {
             lastEpoch = OptionalInt.of(begin.get().lastEpoch());
             String damage = scanOn(segment);

@@ -299,6 +299,19 @@ public final class PartitionLog {
     // ---- truncating
 
     /**
+     * Any thread that may block, while the log does not change. Saves the records from an offset on among the {@link
+     * KeptLogs}, and returns the name of their directory.
+     */
+    public String keepFrom(long offset) throws IOException {
+        LogView view = contents.view();
+        return new KeptLogs(contents.files().store())
+                .keep(
+                        name,
+                        new PartitionFiles.Metadata(topicId, view.flushMode()),
+                        KeptLogs.partsFrom(view, Math.max(offset, view.logStartOffset())));
+    }
+
+    /**
      * Drops all from this offset on (from the beginning of the batch that holds it), durably. Returns the new log end.
      * Blocks for a few fsyncs. Rounds begun before count for nothing. Does nothing from the log end on.
      */

@@ -2,6 +2,7 @@ package io.lograft.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.DiskFullException;
@@ -9,7 +10,6 @@ import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.log.io.FaultyFileStore.Fault;
 import io.lograft.broker.log.io.FaultyFileStore.Loss;
 import io.lograft.broker.log.io.WholeFile;
-import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.model.EpochStart;
 import io.lograft.model.FlushMode;
@@ -127,8 +127,8 @@ final class LogJournalTest {
     }
 
     @Test
-    void aChangedBitInAnyButTheLastBlockLosesTheLogsThatRelyOnIt() throws IOException {
-        logs.get(1).closeCleanly();
+    void aChangedBitInAnyButTheLastBlockLosesOnlyTheLogsThatLackItsBatches() throws IOException {
+
         write(logs.subList(0, 1), "second");
         write(logs.subList(0, 1), "third");
         int blockBytes = 36 + 44 + Batches.of(1_000, "second").remaining();
@@ -140,7 +140,7 @@ final class LogJournalTest {
             try (LogDirectory opened = LogDirectory.open(damaged, "boot-2")) {
                 assertThatThrownBy(() -> opened.openPartition(name(0), LogConfig.DEFAULTS, 0))
                         .isInstanceOf(CorruptLogException.class)
-                        .hasMessageContainingAll(journalName(), "block 1 is missing", "orders-0 relies on");
+                        .hasMessageContainingAll("orders-0/", "offset 1");
                 assertThat(opened.openPartition(name(1), LogConfig.DEFAULTS, 0).logEndOffset())
                         .isOne();
             }
@@ -176,7 +176,7 @@ final class LogJournalTest {
     }
 
     @Test
-    void theManualsStepsKeepWhatASegmentHoldsWithoutItsJournal() throws IOException {
+    void aRepairKeepsWhatASegmentHoldsWithoutItsJournal() throws IOException {
         write(logs, "second");
         directory.checkpoint(
                 Map.of(name(0), new LogDirectory.Checkpoint(logs.getFirst().recoveryPoint(), 2, 0)));
@@ -185,13 +185,72 @@ final class LogJournalTest {
         store.delete(journalName());
         assertThatThrownBy(() -> recover(0, Loss.NONE)).hasMessageContaining("relies on this journal");
 
-        store.delete("orders-0/"
-                + JournalMark.among(store.list("orders-0")).getFirst().fileName());
-        assertThatThrownBy(() -> recover(0, Loss.NONE)).hasMessageContaining(segment + " is damaged");
-        store.delete("recovery-point-offset-checkpoint");
-        store.delete("replication-offset-checkpoint");
+        long sizeBytes = store.sizeBytes(segment);
+        LogRepair.Repaired repaired = directory.repair(name(0), 2_000).orElseThrow();
 
-        assertThat(recover(0, Loss.NONE).logEndOffset()).isOne();
+        assertThat(store.sizeBytes(repaired.keptIn().getFirst() + "/00000000000000000000.log"))
+                .isEqualTo(sizeBytes);
+        assertThat(directory.repair(name(0), 2_000)).isEmpty();
+        assertThat(recover(0).logEndOffset()).isEqualTo(repaired.logEndOffset()).isOne();
+        assertThat(directory.wasRepaired(name(0))).isTrue();
+        directory.lossesReported();
+        recover(0);
+        assertThat(directory.wasRepaired(name(0))).isFalse();
+    }
+
+    @Test
+    void aRepairThatLosesPowerAtAnyStepCanBeRepeatedAndNeverHidesTheLoss() throws IOException {
+        for (String value : List.of("second", "third", "fourth")) {
+            write(logs.subList(0, 1), value);
+        }
+        store.crash(Loss.ALL, 0);
+        store.flipBit(journalName(), 2 * PAGE_BYTES, 0);
+
+        boolean isCut = true;
+        for (int step = 1; isCut; step++) {
+            FaultyFileStore disk = store.copy();
+            LogDirectory first = LogDirectory.open(disk, "");
+            disk.failAt(step, Fault.POWER_CUT);
+            isCut = catchThrowable(() -> first.repair(name(0), 0)) != null;
+            assertThat(isCut).isEqualTo(disk.isPowerless());
+            disk.crash(Loss.SOME, step);
+            disk.clearFault();
+
+            LogDirectory second = LogDirectory.open(disk, "");
+            second.repair(name(0), 0);
+            assertThat(second.wasRepaired(name(0))).isTrue();
+            assertThat(second.openPartition(name(0), LogConfig.DEFAULTS, 0).logEndOffset())
+                    .isEqualTo(2);
+            assertThat(WholeFile.readText(disk, new KeptLogs(disk).list().getFirst() + "/00000000000000000000.log"))
+                    .contains("fourth");
+        }
+    }
+
+    @Test
+    void aDamagedBlockCostsNothingIfTheSegmentsHaveItsBatches() throws IOException {
+        write(logs.subList(0, 2), "second");
+        write(logs.subList(2, 3), "second");
+        store.flipBit(journalName(), PAGE_BYTES, 0);
+
+        assertThat(recover(0, Loss.NONE).logEndOffset()).isEqualTo(2);
+        assertThatThrownBy(() -> recover(1)).hasMessageContaining("all below 2");
+        assertThat(recover(0).logEndOffset()).isEqualTo(2);
+        assertThat(recover(2).logEndOffset()).isEqualTo(2);
+        assertThat(recover(3).logEndOffset()).isOne();
+    }
+
+    @Test
+    void behindTwoDamagedBlocksOnlyALaterEntryShowsWhereALogEnds() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            write(logs.subList(i, i + 1), "second");
+        }
+        store.flipBit(journalName(), PAGE_BYTES, 0);
+        store.flipBit(journalName(), 2 * PAGE_BYTES, 0);
+
+        assertThat(recover(1, Loss.NONE).logEndOffset()).isEqualTo(2);
+        assertThat(recover(2).logEndOffset()).isEqualTo(2);
+        assertThatThrownBy(() -> recover(0))
+                .hasMessageContainingAll(journalName(), "block 1 is missing", "orders-0 relies on");
     }
 
     @Test

@@ -49,7 +49,7 @@ public final class LostReplicas {
         }
     }
 
-    /** A directory that can be used, and the logs in it. */
+    /** A directory that can be used, and the logs in it. One that is both recovered and damaged was repaired. */
     public record Directory(
             DirectoryId id, Found found, Map<PartitionId, LogState> recovered, Set<PartitionId> damaged) {}
 
@@ -159,7 +159,8 @@ public final class LostReplicas {
             return isDamaged || isForgotten ? Optional.of(whole) : Optional.empty();
         }
         Found found = candidates.get(0).found();
-        if (isForgetful(image, self, candidates.get(0).id(), found) && !found.isNew()) {
+        boolean isOldCopy = isForgetful(image, self, candidates.get(0).id(), found) && !found.isNew();
+        if (isOldCopy || candidates.get(0).damaged().contains(id)) {
             return Optional.of(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
         }
         boolean lacksTail = log.mode() == FlushMode.OS && !found.tailsAreSafe();

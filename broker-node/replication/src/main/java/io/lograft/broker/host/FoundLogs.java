@@ -94,7 +94,7 @@ public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition,
         Set<PartitionId> damaged = new HashSet<>();
         Set<TopicPartition> nameless = new HashSet<>();
         files.forEach((name, found) -> {
-            if (found.condition() == Condition.DAMAGED) {
+            if (found.condition() == Condition.DAMAGED || storage.directory().wasRepaired(name)) {
                 found.id().ifPresentOrElse(damaged::add, () -> nameless.add(name));
             }
         });

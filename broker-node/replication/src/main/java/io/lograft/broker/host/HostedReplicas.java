@@ -185,6 +185,11 @@ public final class HostedReplicas implements ReplicaKeeper {
         } else {
             troubled.remove(name);
         }
+        hosted.life()
+                .spec()
+                .filter(spec -> spec.configuration().lastUncleanEpoch() >= 0)
+                .ifPresent(spec -> hosts.usable()
+                        .forEach(host -> host.replicas().setAsideLogs().keepIfGivenUp(spec)));
         if (hosted.life().isInSync()) {
             dropDamaged(hosted.life().place().orElseThrow().id());
         }

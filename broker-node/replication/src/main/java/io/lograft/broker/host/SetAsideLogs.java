@@ -4,10 +4,12 @@ import io.lograft.broker.log.DamagedLogs;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.Ports;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -29,6 +31,8 @@ final class SetAsideLogs {
     private final DamagedLogs damaged;
     /** The partitions that may have such a log here. */
     private final Set<PartitionId> partitions = ConcurrentHashMap.newKeySet();
+    /** Their logs could not be moved to safety, and must not be deleted. Owned by the storage thread. */
+    private final Set<PartitionId> spared = new HashSet<>();
 
     /** {@code storage} runs a task on the storage thread, unless the directory is closed. */
     SetAsideLogs(LogDirectory directory, Executor storage, Purger purger, Ports ports) {
@@ -57,6 +61,29 @@ final class SetAsideLogs {
         }
     }
 
+    /** An unclean leader may lack what these logs have, so no new copy replaces them. Any thread. */
+    void keepIfGivenUp(ReplicaSpec spec) {
+        if (partitions.contains(spec.id())) {
+            storage.execute(() -> keepNow(spec));
+        }
+    }
+
+    private void keepNow(ReplicaSpec spec) {
+        try {
+            for (String kept : directory.keepDamaged(
+                    spec.name(), spec.id().topic(), spec.configuration().lastUncleanEpoch())) {
+                LOG.warn(
+                        "{}: an unclean election has given up this damaged copy; it is kept in {}/{} until you delete it",
+                        spec.name(),
+                        directory,
+                        kept);
+            }
+        } catch (IOException failed) {
+            spared.add(spec.id());
+            report(failed);
+        }
+    }
+
     /** Deletes those of these partitions. Any thread. */
     void drop(Predicate<PartitionId> isUnwanted) {
         partitions.stream().filter(isUnwanted).toList().forEach(this::drop);
@@ -70,16 +97,23 @@ final class SetAsideLogs {
     }
 
     private void dropNow(PartitionId id) {
+        if (spared.contains(id)) {
+            return;
+        }
         try {
             damaged.giveAway(id);
             purger.begin();
             LOG.info("{} deletes the damaged files that it had set aside for {}", directory, id);
         } catch (IOException failed) {
-            if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
-                ports.failures().failed("a damaged log", failed);
-            } else {
-                LOG.warn("{} keeps a damaged log until the next start: {}", directory, DiskFault.inWords(failed));
-            }
+            report(failed);
+        }
+    }
+
+    private void report(IOException failed) {
+        if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+            ports.failures().failed("a damaged log", failed);
+        } else {
+            LOG.warn("{} keeps a damaged log until the next start: {}", directory, DiskFault.inWords(failed));
         }
     }
 }

@@ -13,6 +13,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.log.io.Deletion;
 import io.lograft.broker.log.io.DiskFullException;
 import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.WholeFile;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
@@ -23,6 +24,7 @@ import io.lograft.broker.validation.ProduceRules;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.BrokerId;
@@ -54,6 +56,7 @@ final class HostedReplicasTest {
     private static final ReplicaSpec NEW = spec("orders", 2, HostFixture.BROKER_EPOCH, true);
     private static final ReplicaSpec OTHER = spec("other", 3, HostFixture.BROKER_EPOCH, true);
     private static final String SET_ASIDE = "orders-0." + OLD.id().topic() + "-damaged";
+    private static final String KEPT = "orders-0." + OLD.id().topic() + ".1-kept";
     private static final long RETRY_MS = 5_000;
 
     private final HostFixture broker = new HostFixture();
@@ -153,6 +156,60 @@ final class HostedReplicasTest {
         broker.configure(behindALeader(true));
 
         assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
+    }
+
+    @Test
+    void aDamagedLogThatAnUncleanElectionGivesUpOutlivesItsSuccessorAndItsTopic() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(true, 1));
+        broker.remove(OLD);
+
+        assertThat(files.exists(KEPT + "/00000000000000000001.log")).isTrue();
+    }
+
+    @Test
+    void anUncleanElectionBeforeItsLastRecordDoesNotKeepADamagedLog() throws IOException {
+        restartWithACutSegment();
+        broker.configure(behindALeader(true, 0));
+
+        assertThat(files.list("")).filteredOn(files::isDirectory).containsExactly("orders-0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFollowerSavesWhatAnUncleanLeaderLacksBeforeItDropsThat(boolean startsOver) throws IOException {
+        byte[] last = WholeFile.read(files, "orders-0/00000000000000000001.log");
+        broker.configure(behindALeader(false, 1));
+        broker.held.add("flush");
+        long number = follow(0, startsOver);
+        broker.pass(1_000);
+        assertThat(broker.running(OLD).log().logEndOffset()).isEqualTo(2);
+
+        broker.releaseThreads();
+        broker.running(OLD).deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.CATCH_UP, 1));
+        broker.running(OLD).deliver(new ReplicaEvent.FollowingReceived(1, 1, number + 1, 0, startsOver, 0, null, 0));
+        broker.pass(0);
+
+        assertThat(broker.running(OLD).log().logEndOffset()).isZero();
+        files.crash(FaultyFileStore.Loss.ALL, 0);
+        assertThat(WholeFile.read(files, KEPT + "/00000000000000000001.log")).isEqualTo(last);
+    }
+
+    @Test
+    void aRepairedLogIsReportedAsLostWithWhatItHas() throws IOException {
+        createInMetadata(OLD);
+        broker.stop();
+        files.cut("orders-0/00000000000000000001.log", 100);
+        try (LogDirectory directory = LogDirectory.open(broker.first.open(), "")) {
+            directory.repair(OLD.name(), 0);
+        }
+        broker.start();
+
+        assertThat(broker.hosts.losses(
+                        broker.image,
+                        HostFixture.SELF,
+                        broker.replicas.recovered().resultNow()))
+                .containsExactly(new LostReplica(OLD.id(), LostReplica.Cause.DISK, 0, 1));
     }
 
     @Test
@@ -270,6 +327,10 @@ final class HostedReplicasTest {
 
     /** The leader does not answer by itself. */
     private static ReplicaSpec behindALeader(boolean isInSync) {
+        return behindALeader(isInSync, -1);
+    }
+
+    private static ReplicaSpec behindALeader(boolean isInSync, int lastUncleanEpoch) {
         BrokerId leader = new BrokerId(2);
         PartitionConfiguration configuration = new PartitionConfiguration(
                 HostFixture.SELF,
@@ -283,7 +344,7 @@ final class HostedReplicasTest {
                         new PartitionConfiguration.Member(leader, 1, true, false, true)),
                 1,
                 FlushMode.COMMIT,
-                -1);
+                lastUncleanEpoch);
         return new ReplicaSpec(OLD.id(), OLD.name(), OLD.log(), OLD.produce(), configuration);
     }
 

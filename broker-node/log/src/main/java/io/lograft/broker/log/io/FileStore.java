@@ -58,6 +58,11 @@ public interface FileStore {
     /** Renames a file or directory; replaces a file of the new name. */
     void rename(String from, String to) throws IOException;
 
+    /** Gives a file a second name, which takes no room. False if this store cannot, so that the caller has to copy it. */
+    default boolean link(String path, String secondPath) throws IOException {
+        return false;
+    }
+
     /** Deletes a file or an empty directory; false if there was none. An open file stays readable until closed. */
     boolean delete(String path) throws IOException;
 

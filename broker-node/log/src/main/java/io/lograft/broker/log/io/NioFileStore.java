@@ -7,6 +7,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -212,6 +213,17 @@ public final class NioFileStore implements FileStore {
             throw named(e);
         } finally {
             lock.unlock();
+        }
+    }
+
+    @Override
+    public boolean link(String path, String secondPath) throws IOException {
+        try {
+            Files.createLink(resolve(secondPath), resolve(path));
+            return true;
+        } catch (UnsupportedOperationException | FileSystemException refused) {
+            // Not every file system has links. Any other cause fails the caller's copy too.
+            return false;
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -46,9 +47,17 @@ public final class DirectoryJournals {
         return Optional.ofNullable(own);
     }
 
-    /** Why the journal that a mark names cannot be replayed. Empty if it can. */
+    /** Why it is not known where the log with this mark has ended. Empty if it is. */
     public Optional<String> damageOf(JournalMark mark) throws IOException {
-        return indexOf(mark.journal()).damage();
+        return indexOf(mark.journal()).damageOf(mark);
+    }
+
+    /**
+     * Present if damaged blocks may have had entries of this mark, so that only its segment can have their batches. The
+     * log has reached this offset at least.
+     */
+    public OptionalLong missingEndOf(JournalMark mark) throws IOException {
+        return indexOf(mark.journal()).missingEndOf(mark);
     }
 
     /** Reads the entries to replay for a mark, in the order of writing. */

@@ -48,11 +48,16 @@ public record JournalBlock(long sequence, long neededFrom, int entriesBytes) {
     }
 
     /** Completes a buffer that has the entries in their place, and returns the pages to write. */
-    ByteBuffer seal(ByteBuffer buffer, JournalId journal) {
-        ByteBuffer pages = buffer.clear().slice(0, sizeBytes(entriesBytes));
+    ByteBuffer seal(ByteBuffer buffer, JournalId journal, Optional<JournalRecap> recap) {
+        ByteBuffer pages = buffer.clear()
+                .slice(
+                        0,
+                        sizeBytes(entriesBytes
+                                + recap.map(JournalRecap::sizeBytes).orElse(0)));
         pages.putInt(MAGIC).putInt(0).putLong(journal.value());
         pages.putLong(sequence).putLong(neededFrom).putInt(entriesBytes);
         pages.position(HEADER_BYTES + entriesBytes);
+        recap.ifPresent(before -> before.write(this, pages));
         pages.put(JournalFile.zeros(pages.remaining()));
         return pages.putInt(CRC_POSITION, checksum(pages)).flip();
     }

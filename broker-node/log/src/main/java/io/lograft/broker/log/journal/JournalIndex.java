@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
@@ -19,33 +20,37 @@ public final class JournalIndex {
         void accept(JournalEntry entry, ByteBuffer batches) throws IOException;
     }
 
-    static final JournalIndex EMPTY = new JournalIndex(Map.of(), Optional.empty());
+    static final JournalIndex EMPTY = new JournalIndex(Map.of(), Optional.empty(), new JournalGaps(0));
 
     /** By the number of the mark, in the order of writing. */
     private final Map<Long, int[]> positions;
 
     private final Optional<String> damage;
+    private final JournalGaps gaps;
 
-    private JournalIndex(Map<Long, int[]> positions, Optional<String> damage) {
+    private JournalIndex(Map<Long, int[]> positions, Optional<String> damage, JournalGaps gaps) {
         this.positions = positions;
         this.damage = damage;
+        this.gaps = gaps;
     }
 
     static JournalIndex damaged(String damage) {
-        return new JournalIndex(Map.of(), Optional.of(damage));
+        return new JournalIndex(Map.of(), Optional.of(damage), JournalGaps.unknown());
     }
 
     static JournalIndex read(JournalId id, JournalContents.Source file, long sizeBytes) throws IOException {
         JournalContents contents = JournalContents.read(id, file, sizeBytes);
-        if (contents.damage().isPresent()) {
-            return damaged(contents.damage().get());
+        if (contents.blocks().isEmpty()) {
+            return damaged(contents.damage().orElse("it has no whole block"));
         }
+        JournalGaps gaps = new JournalGaps(contents.blocks().getLast().header().neededFrom());
         Map<Long, IntStream.Builder> found = new HashMap<>();
         for (JournalContents.Block block : contents.blocks()) {
             Optional<List<JournalContents.Stored>> entries = contents.entriesOf(block, file);
             if (entries.isEmpty()) {
                 return damaged("the block at position " + block.position() + " has changed while it was read");
             }
+            gaps.add(block, entries.get(), file);
             for (JournalContents.Stored stored : entries.get()) {
                 found.computeIfAbsent(stored.entry().mark(), mark -> IntStream.builder())
                         .add(Math.toIntExact(stored.batchesPosition() - JournalEntry.HEADER_BYTES));
@@ -55,12 +60,15 @@ public final class JournalIndex {
         for (Long mark : List.copyOf(found.keySet())) {
             positions.put(mark, found.remove(mark).build().toArray());
         }
-        return new JournalIndex(positions, Optional.empty());
+        return new JournalIndex(positions, contents.damage(), gaps);
     }
 
-    /** Empty if the entries are complete. */
-    Optional<String> damage() {
-        return damage;
+    Optional<String> damageOf(JournalMark mark) {
+        return gaps.knowsEndOf(mark) ? Optional.empty() : damage;
+    }
+
+    OptionalLong missingEndOf(JournalMark mark) {
+        return gaps.missingEndOf(mark);
     }
 
     boolean hasEntries(JournalMark mark) {

@@ -60,8 +60,8 @@ final class JournalSpace {
     }
 
     /** The block is durable. */
-    void written(JournalBlock block) {
-        usedBytes += JournalBlock.sizeBytes(block.entriesBytes());
+    void written(JournalBlock block, int sizeBytes) {
+        usedBytes += sizeBytes;
         Check.atMost(usedBytes, halfBytes, "a block reaches beyond its half of the journal");
         recordedNeededFrom = block.neededFrom();
         sequence++;

@@ -39,6 +39,7 @@ public final class LogJournal {
     private JournalFile file;
 
     private ByteBuffer buffer;
+    private JournalRecap lastBlock = JournalRecap.EMPTY;
     private Set<LogFile> segmentsOfThisHalf = new LinkedHashSet<>();
     private Set<LogFile> segmentsOfOtherHalf = new LinkedHashSet<>();
     private boolean isReleasing;
@@ -121,19 +122,31 @@ public final class LogJournal {
         }
         turnsSinceEntries = 0;
         writeBlock(buffer.position() - JournalBlock.HEADER_BYTES);
+        lastBlock = JournalRecap.of(copied);
         copied.forEach(JournalWrite::madeDurable);
     }
 
     private void writeBlock(int entriesBytes) throws IOException {
         JournalBlock block = space.nextBlock(entriesBytes);
-        file.write(space.half(), space.usedBytes(), block.seal(buffer, id));
+        ByteBuffer pages = block.seal(buffer, id, recapBehind(entriesBytes));
+        int sizeBytes = pages.remaining();
+        file.write(space.half(), space.usedBytes(), pages);
         try {
             file.force();
         } catch (IOException failed) {
             failure = failed;
             throw failed;
         }
-        space.written(block);
+        space.written(block, sizeBytes);
+        lastBlock = JournalRecap.EMPTY;
+    }
+
+    /** The recap is left out if it needs a page that the block or its half does not have. */
+    private Optional<JournalRecap> recapBehind(int entriesBytes) {
+        int sizeBytes = JournalBlock.sizeBytes(entriesBytes + lastBlock.sizeBytes());
+        boolean fits = sizeBytes == JournalBlock.sizeBytes(entriesBytes)
+                || (sizeBytes <= buffer.capacity() && space.stepFor(sizeBytes) == JournalSpace.Step.WRITE);
+        return fits ? Optional.of(lastBlock) : Optional.empty();
     }
 
     /** Continues in the other half. False if that is still needed. */

@@ -2,6 +2,7 @@ package io.lograft.broker.host.life;
 
 import io.lograft.broker.host.life.IdleFiles.Condition;
 import io.lograft.broker.replica.PartitionConfiguration;
+import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import java.lang.System.Logger.Level;
@@ -192,7 +193,8 @@ public final class ReplicaLife {
         place = wanted.place();
         effects.add(new LifeEffect.Report(
                 Level.WARNING,
-                "the damaged files are kept while the partition has no leader; an unclean election deletes them"));
+                "the damaged files are kept while the partition has no leader; if no other replica"
+                        + " comes back, stop this broker and run \"lograft log repair\""));
     }
 
     private boolean hasLeader() {
@@ -411,6 +413,11 @@ public final class ReplicaLife {
         }
         PartitionConfiguration now = wanted.spec().configuration();
         return now.isOwnLife() && now.member(now.self()).orElseThrow().inSync();
+    }
+
+    /** The replica that the metadata want here. */
+    public Optional<ReplicaSpec> spec() {
+        return Optional.ofNullable(wanted).map(LifeEvent.Wanted::spec);
     }
 
     /** The partitions whose files have this name, and on which no replica runs. */

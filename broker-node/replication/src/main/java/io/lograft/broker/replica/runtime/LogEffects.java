@@ -34,6 +34,7 @@ final class LogEffects {
     private final OpenRequests requests;
     private final FlushDriver flushes;
     private final Traffic traffic;
+    private final GivenUpRecords givenUp;
     private volatile long stalledUntilMs = Long.MIN_VALUE;
 
     LogEffects(
@@ -49,6 +50,11 @@ final class LogEffects {
         this.requests = requests;
         this.flushes = flushes;
         this.traffic = traffic;
+        this.givenUp = new GivenUpRecords(partition);
+    }
+
+    GivenUpRecords givenUp() {
+        return givenUp;
     }
 
     /** Returns the event that reports the effect's failure, or null. */
@@ -56,11 +62,19 @@ final class LogEffects {
         return switch (effect) {
             case ReplicaEffect.Append append -> append(append);
             case ReplicaEffect.AppendReplicated append -> noteStall(append(append));
-            case ReplicaEffect.TruncateTo truncate -> onLog(() -> log.truncateTo(truncate.offset(), wallMs()));
-            case ReplicaEffect.StartOverAt start -> noteStall(startOver(start));
+            case ReplicaEffect.TruncateTo truncate ->
+                givenUp.release(truncate.offset())
+                        ? onLog(() -> log.truncateTo(truncate.offset(), wallMs()))
+                        : stillSaving();
+            case ReplicaEffect.StartOverAt start ->
+                givenUp.release(start.offset()) ? noteStall(startOver(start)) : stillSaving();
             case ReplicaEffect.AdvanceLogStart start -> onLog(() -> advanceLogStart(start.offset()));
             case ReplicaEffect.RecordFlushMode mode -> recordFlushMode(mode.mode());
         };
+    }
+
+    private static ReplicaEvent stillSaving() {
+        return new ReplicaEvent.AppendFailed(ErrorCode.BUSY, "the records that are given up are being saved");
     }
 
     private ReplicaEvent append(ReplicaEffect.Append append) {

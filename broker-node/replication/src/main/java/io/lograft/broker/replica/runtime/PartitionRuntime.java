@@ -198,6 +198,7 @@ public final class PartitionRuntime {
             }
             peerEffects.throttle(spec.joining());
             logEffects.forgetStall();
+            logEffects.givenUp().configure(spec.configuration());
             log.reconfigure(spec.log());
             retention.reconfigure(spec.log().cleanup(), spec.remote());
             if (!spec.produce().equals(produceCheck.rules())) {
@@ -441,6 +442,7 @@ public final class PartitionRuntime {
         isStopped = true;
         driver.stop();
         timer.stop();
+        logEffects.givenUp().stop();
         context.ports().leaders().forget(id());
         view = ReadView.NOTHING;
         requests.stop();

@@ -1,0 +1,68 @@
+package io.lograft.broker.log;
+
+import io.lograft.broker.log.config.LogConfig;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Cuts a log that a start refuses, so that it ends before its damage. The segments that change are saved among the
+ * {@link KeptLogs} first. A repair that was interrupted can be repeated.
+ */
+public final class LogRepair {
+    /**
+     * What a repair has done.
+     *
+     * @param damage why the log was refused
+     * @param keptIn empty if nothing had to be cut off
+     */
+    public record Repaired(String damage, long logEndOffset, List<String> keptIn) {}
+
+    private LogRepair() {}
+
+    static Repaired run(
+            TopicPartition name,
+            PartitionFiles files,
+            JournalReplay replay,
+            LogRecovery.Known known,
+            String damage,
+            long nowMs)
+            throws IOException {
+        List<String> keptIn = new ArrayList<>();
+        long end = Long.MAX_VALUE;
+        while (true) {
+            try {
+                List<Segment> segments = LogRecovery.open(
+                                files, LogConfig.DEFAULTS, replay.addTo(known).cutAt(end), nowMs)
+                        .segments();
+                for (Segment segment : segments) {
+                    segment.close();
+                }
+                replay.finish();
+                return new Repaired(damage, segments.getLast().nextOffset(), keptIn);
+            } catch (CorruptLogException found) {
+                // A lower end makes the recovery read more, so it may find earlier damage.
+                if (found.offset() >= end) {
+                    throw found;
+                }
+                end = found.offset();
+                keptIn.add(new KeptLogs(files.store())
+                        .keep(name, files.readMetadata().orElseThrow(() -> found), segmentsFrom(files, end)));
+                files.writeTruncationPoint(end);
+            }
+        }
+    }
+
+    private static List<KeptLogs.Part> segmentsFrom(PartitionFiles files, long offset) throws IOException {
+        List<KeptLogs.Part> parts = new ArrayList<>();
+        for (long base : files.offsets(PartitionFiles.LOG_SUFFIX)) {
+            if (base <= offset) {
+                parts.clear();
+            }
+            String path = files.path(base, PartitionFiles.LOG_SUFFIX);
+            parts.add(new KeptLogs.Part(path, 0, files.store().sizeBytes(path), base));
+        }
+        return parts;
+    }
+}

@@ -1,0 +1,111 @@
+package io.lograft.cli.log;
+
+import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.cli.CliFailure;
+import io.lograft.cli.Result;
+import io.lograft.model.TopicPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code log repair}: makes the damaged logs of a stopped broker usable again. */
+@Command(
+        name = "repair",
+        description =
+                "Make the logs that a broker's start finds damaged usable again, for partitions that have no other"
+                        + " replica. Each is cut before its damage, and the segments that change are kept. The broker must be stopped.",
+        footer = {"", "Example:", "  lograft log repair data/log"})
+final class LogRepairCommand implements Callable<Result> {
+    private static final String IDENTITY = "meta.properties";
+
+    @Parameters(paramLabel = "DIR", description = "A log directory, or the directory of one partition in it.")
+    private Path path;
+
+    record RepairedLog(String topic, int partition, String damage, long logEndOffset, List<String> keptIn) {}
+
+    @Override
+    public Result call() {
+        try {
+            Path given = path.toRealPath();
+            Path root = Files.exists(given.resolve(IDENTITY))
+                    ? given
+                    : given.resolve("..").normalize();
+            if (!Files.exists(root.resolve(IDENTITY))) {
+                throw new CliFailure(CliFailure.USAGE, path + " is neither a log directory nor a partition in one");
+            }
+            requireOwner(root);
+            try (LogDirectory directory = LogDirectory.open(new NioFileStore(root), "")) {
+                LogDirectory.Inventory found = directory.inventory();
+                List<TopicPartition> names = Stream.of(
+                                found.topics().keySet(),
+                                found.damaged(),
+                                found.shut().keySet())
+                        .flatMap(Collection::stream)
+                        .filter(name -> given.equals(root) || given.endsWith(name.toString()))
+                        .toList();
+                if (names.isEmpty()) {
+                    throw new CliFailure(CliFailure.USAGE, path + " has no log that a broker would open");
+                }
+                return repair(directory, names);
+            }
+        } catch (LogDirectory.InUseException running) {
+            throw new CliFailure("STORAGE_ERROR", running.getMessage() + "; stop the broker first");
+        } catch (IOException failed) {
+            throw new CliFailure("STORAGE_ERROR", DiskFault.inWords(failed));
+        }
+    }
+
+    /** The broker could not write to the files that another user creates. */
+    private static void requireOwner(Path root) throws IOException {
+        UserPrincipal owner = Files.getOwner(root.resolve(IDENTITY));
+        Path probe = Files.createTempFile(root, "repair", ".tmp");
+        try {
+            if (!Files.getOwner(probe).equals(owner)) {
+                throw new CliFailure(CliFailure.USAGE, "run this command as " + owner.getName() + ", who owns " + root);
+            }
+        } finally {
+            Files.delete(probe);
+        }
+    }
+
+    private static Result repair(LogDirectory directory, List<TopicPartition> names) {
+        List<RepairedLog> repaired = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
+        for (TopicPartition name : names) {
+            try {
+                directory
+                        .repair(name, System.currentTimeMillis())
+                        .ifPresent(done -> repaired.add(new RepairedLog(
+                                name.topic(), name.partition(), done.damage(), done.logEndOffset(), done.keptIn())));
+            } catch (IOException failed) {
+                failures.add(name + " cannot be repaired: " + DiskFault.inWords(failed));
+            }
+        }
+        List<String> lines = repaired.stream().map(LogRepairCommand::describe).toList();
+        if (!failures.isEmpty()) {
+            failures.addAll(lines);
+            throw new CliFailure("CORRUPT_LOG", String.join("\n", failures));
+        }
+        return Result.of(
+                repaired, out -> out.println(lines.isEmpty() ? "no log needs a repair" : String.join("\n", lines)));
+    }
+
+    private static String describe(RepairedLog log) {
+        return log.topic() + "-" + log.partition() + " ends at offset " + log.logEndOffset()
+                + " now, and may lack acknowledged records"
+                + "\n  damage: " + log.damage()
+                + (log.keptIn().isEmpty() ? "" : "\n  kept in: " + String.join(", ", log.keptIn()))
+                + "\n  if it has no leader once the broker runs: lograft topic elect-leader " + log.topic()
+                + " --partition " + log.partition() + " --unclean";
+    }
+}
