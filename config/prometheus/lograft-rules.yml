@@ -49,6 +49,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partitions have a leader that may lack acknowledged records"
+      - alert: LograftReplicaDamaged
+        expr: lograft_scrub_damaged_replicas > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} have damage that is not repaired"
       - alert: LograftVoterStalled
         expr: max by (job) (lograft_stalled_voters) > 0 or max by (job) (lograft_silent_voters) > 0
         for: 5m

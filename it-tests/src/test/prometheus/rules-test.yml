@@ -11,6 +11,7 @@ tests:
       - {series: 'lograft_log_directory_free_bytes{job="lograft"}', values: 16 14+0x10 16}
       - {series: 'lograft_under_replicated_partitions{job="lograft"}', values: 0 2+0x10 0}
       - {series: 'lograft_unclean_partitions{job="lograft"}', values: 0 1+0x10 0}
+      - {series: 'lograft_scrub_damaged_replicas{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_stalled_voters{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_broker_is_sick{job="lograft",broker_id="3"}', values: 0 1+0x10 0}
       - {series: 'lograft_missing_voters{job="lograft"}', values: 0 1+0x10 0}
@@ -50,6 +51,7 @@ tests:
         eval_time: 3m
         exp_samples:
           - {labels: '{alertname="LograftBrokerDown"}', value: 1}
+          - {labels: '{alertname="LograftReplicaDamaged"}', value: 1}
       - expr: *began
         eval_time: 6m
         exp_samples:

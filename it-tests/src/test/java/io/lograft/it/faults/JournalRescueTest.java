@@ -63,6 +63,13 @@ class JournalRescueTest {
 
         assertThat(lograft("consume", TOPIC, "--from-beginning", "--until-end").orFail())
                 .isEqualTo("a\nb\n");
+
+        Path rescue = Files.createDirectory(directory.resolve("rescue"));
+        lograft("topic", "delete", TOPIC).orFail();
+        Files.move(fileIn(logs, "-kept"), rescue.resolve(TOPIC + "-0"));
+        lograft("kafka", "import", rescue.toString(), "--incomplete").orFail();
+        assertThat(lograft("consume", TOPIC, "--from-beginning", "--until-end").orFail())
+                .isEqualTo("a\nb\n");
     }
 
     private void writeAndAwaitCheckpoint(Path logs, String... values) {

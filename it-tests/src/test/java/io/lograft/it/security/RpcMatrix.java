@@ -132,7 +132,7 @@ abstract class RpcMatrix {
             RestoreCluster | alter cluster, alter-configs cluster
             AlterAccess | alter cluster | remove { blocked_user: "nobody" }
             AlterAccess | alter-configs cluster | remove { quota { user: "nobody" kind: "producer_byte_rate" value: 1 } }
-            Session Submit Barrier AwaitMetadata FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate Consult AskAboutQueue | brokers
+            Session Submit Barrier AwaitMetadata FindController Probe DescribeVoter ChangeVoters PrepareVoter Replicate VerifyReplica Consult AskAboutQueue | brokers
             """);
     private static final Pattern RELAYED =
             Pattern.compile("lograft.v1.(Produce|Fetch|Metadata|Admin|Group|Transaction|Queue|Log)Service");

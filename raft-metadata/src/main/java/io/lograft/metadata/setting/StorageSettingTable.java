@@ -35,6 +35,14 @@ public final class StorageSettingTable {
             .byDefault(100 << 20)
             .described("How fast \"lograft partition move-dir\" copies a replica to another log directory.");
 
+    public static final Setting<Long> SCRUB_BYTES_PER_SECOND = ROWS.broker("log.scrub.bytes.per.second", longsFrom(0))
+            .byDefault(4 << 20)
+            .described("How fast the scrub reads each log directory to find damage. With 0, nothing is scrubbed.");
+
+    public static final Setting<Long> SCRUB_INTERVAL_MS = ROWS.broker("log.scrub.interval.ms", longsFrom(1000))
+            .byDefault(604_800_000)
+            .described("How often the scrub begins to read a log directory again. The default is a week.");
+
     public static final Setting<Integer> SEGMENT_BYTES = ROWS.broker("log.segment.bytes", intsFrom(1024))
             .topicKey("segment.bytes")
             .byDefault(1 << 30)

@@ -218,6 +218,7 @@ public final class BrokerNode implements AutoCloseable {
         NodeGauges gauges = new NodeGauges(metrics, config, session);
         gauges.ofPartitions(member.registry());
         gauges.ofStorage(member.registry(), storages, member.hosts(), member.clocks());
+        member.scrubs().all().forEach(gauges::ofScrub);
         gauges.ofMetadata(controller);
         OwnClients ownClients = new OwnClients(
                 this::ownAddress, security.credentials(), config.operations().rack());

@@ -5,6 +5,7 @@ import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.ClockAgreement;
 import io.lograft.broker.controller.ControllerNode;
 import io.lograft.broker.host.DirectoryHosts;
+import io.lograft.broker.host.DirectoryScrub;
 import io.lograft.broker.host.LogStorage;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.BrokerMetrics;
@@ -55,6 +56,16 @@ record NodeGauges(BrokerMetrics metrics, BrokerConfig config, BrokerSession sess
                         .mapToLong(partition -> partition.log().sizeBytes())
                         .sum());
         metrics.register(Metric.IS_CLOCK_SOUND, () -> clocks.isSound() ? 1 : 0);
+    }
+
+    void ofScrub(DirectoryScrub scrub) {
+        metrics.register(Metric.SCRUB_BYTES, scrub.toString(), scrub::verifiedBytes);
+        metrics.register(Metric.SCRUB_FINDINGS, scrub.toString(), scrub::findings);
+        metrics.register(Metric.SCRUB_PATCHES, scrub.toString(), scrub::patches);
+        metrics.register(
+                Metric.SCRUB_DAMAGED, scrub.toString(), () -> scrub.progress().damagedCount());
+        metrics.register(
+                Metric.SCRUB_PASS_END, scrub.toString(), () -> scrub.progress().endedMs() / 1_000.0);
     }
 
     void ofMetadata(ControllerNode controller) {

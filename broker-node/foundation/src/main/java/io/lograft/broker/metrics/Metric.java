@@ -380,6 +380,36 @@ public enum Metric {
             "lograft_log_directory_disk_bytes",
             "The total bytes of a log directory's disk.",
             "directory"),
+    SCRUB_BYTES(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_scrub_verified_bytes",
+            "Bytes that the scrub has read and found intact.",
+            "directory"),
+    SCRUB_FINDINGS(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_scrub_findings",
+            "Damaged places that the scrub has found.",
+            "directory"),
+    SCRUB_PATCHES(
+            Section.DISKS,
+            Type.COUNTER,
+            "lograft_scrub_patches",
+            "Damaged places that the scrub has overwritten with another replica's batches.",
+            "directory"),
+    SCRUB_DAMAGED(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_scrub_damaged_replicas",
+            "Replicas with damage that the scrub has not repaired yet.",
+            "directory"),
+    SCRUB_PASS_END(
+            Section.DISKS,
+            Type.GAUGE,
+            "lograft_scrub_last_pass_timestamp_seconds",
+            "When the scrub last finished a pass, or 0 before the first.",
+            "directory"),
     OFFLINE_DIRECTORIES(
             Section.DISKS, Type.GAUGE, "lograft_offline_log_directories", "Log directories that cannot be used."),
     DIRECTORY_OLDEST_OPERATION(

@@ -115,6 +115,13 @@ final class BatchScanner {
         }
     }
 
+    /** As {@link #requireChecksum}, but piece by piece, so that a damaged length costs no memory. */
+    void requireChecksumInPieces() throws IOException {
+        if (!walker.hasValidChecksum(header)) {
+            throw new CorruptLogException(file.path(), position, header.baseOffset(), "the checksum does not match");
+        }
+    }
+
     /** The batch found last. */
     BatchHeader header() {
         return header;

@@ -185,7 +185,7 @@ final class LogReader {
     }
 
     /** The format's checksum does not cover the leader epoch, but the history of epochs has the expected value. */
-    private static void requireEpochs(LogView view, List<BatchHeader> headers, String path, long position)
+    static void requireEpochs(LogView view, List<BatchHeader> headers, String path, long position)
             throws CorruptLogException {
         long at = position;
         for (BatchHeader header : headers) {

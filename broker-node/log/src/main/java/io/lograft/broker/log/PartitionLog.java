@@ -296,6 +296,23 @@ public final class PartitionLog {
         return contents.view().segmentInfos();
     }
 
+    // ---- scrubbing
+
+    /** Any thread. Verifies about so many bytes of one segment's file, from an offset or the log start on. */
+    public VerifiedRun verify(long offset, int bytesMax) throws IOException {
+        return LogReader.consistently(contents::view, view -> VerifiedRun.of(view, offset, bytesMax));
+    }
+
+    /** Any thread. Empty unless the batch at this offset is damaged, and another replica's batches fit its place. */
+    public Optional<LogPatch> planPatch(long offset, ByteBuffer offered) throws IOException {
+        return LogReader.consistently(contents::view, view -> LogPatch.plan(view, offset, offered));
+    }
+
+    /** Writes a patch, without an fsync. False if its segment has changed or left since it was planned. */
+    public boolean patch(LogPatch patch) throws IOException {
+        return patch.writeTo(contents.view());
+    }
+
     // ---- truncating
 
     /**

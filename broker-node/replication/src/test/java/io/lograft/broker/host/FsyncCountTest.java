@@ -45,8 +45,8 @@ final class FsyncCountTest {
     void eachSegmentIsForcedOnceForEachHalfOfTheJournal() throws IOException {
         start(FlushMode.COMMIT);
         long before = disk.forces();
-        // A block takes 12 KiB, so this fills two halves of 512 KiB, and begins a third.
-        int rounds = 100;
+        // A block with its recap takes 16 KiB, so this fills two halves of 512 KiB, and begins a third.
+        int rounds = 75;
 
         for (int i = 0; i < rounds; i++) {
             writeToAll();

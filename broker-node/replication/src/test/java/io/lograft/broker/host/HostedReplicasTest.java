@@ -186,7 +186,7 @@ final class HostedReplicasTest {
         assertThat(broker.running(OLD).log().logEndOffset()).isEqualTo(2);
 
         broker.releaseThreads();
-        broker.running(OLD).deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.CATCH_UP, 1));
+        broker.running(OLD).deliver(new ReplicaEvent.LeaderStreamOpened(new BrokerId(2), StreamKind.IN_SYNC, 2));
         broker.running(OLD).deliver(new ReplicaEvent.FollowingReceived(1, 1, number + 1, 0, startsOver, 0, null, 0));
         broker.pass(0);
 

@@ -25,7 +25,7 @@ final class SimCall<Q, R> extends ClientCall<Q, R> {
     private static final int LATE_MS_MAX = 75;
     /** gRPC counts deadlines on the machine's clock, so virtual time has its own. */
     private static final Map<String, Long> DEADLINES_MS =
-            Map.of("Probe", 250L, "FindController", 1_000L, "Submit", 15_000L);
+            Map.of("Probe", 250L, "FindController", 1_000L, "Submit", 15_000L, "VerifyReplica", 10_000L);
 
     private static final Status REFUSED = Status.UNAVAILABLE.withCause(new ConnectException("connection refused"));
 

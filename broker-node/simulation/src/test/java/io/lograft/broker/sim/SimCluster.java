@@ -1,6 +1,7 @@
 package io.lograft.broker.sim;
 
 import io.lograft.broker.group.sim.SimGroupClients;
+import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.RetentionConfig;
@@ -88,6 +89,7 @@ public final class SimCluster {
     private final Optional<SimQueues> queues;
     private final Optional<SimTiering> tiering;
     private Optional<SimOperator> operator = Optional.empty();
+    private ScrubConfig scrub = ScrubConfig.OFF;
     private long topics;
     private int nextClient = SimNetwork.FIRST_CLIENT;
     private boolean isHealed;
@@ -608,6 +610,15 @@ public final class SimCluster {
                         .allMatch(partition -> machines.stream()
                                 .allMatch(machine -> machine.hasFlushMode(partition, FlushMode.COMMIT)));
         return isCommit ? FlushMode.COMMIT : FlushMode.OS;
+    }
+
+    /** For the processes that start from now on. */
+    void scrub(ScrubConfig config) {
+        scrub = config;
+    }
+
+    ScrubConfig scrub() {
+        return scrub;
     }
 
     boolean hasJournals() {

@@ -242,6 +242,11 @@ final class SimDisk implements Disk {
         return Optional.of(path + " at " + position);
     }
 
+    /** For damage of a test's own choice. */
+    FaultyFileStore files() {
+        return files;
+    }
+
     private boolean isProofOfFlush(String snapshot) throws IOException {
         return files.exists(snapshot)
                 && ProducerSnapshot.decode(WholeFile.read(files, snapshot)).isPresent();

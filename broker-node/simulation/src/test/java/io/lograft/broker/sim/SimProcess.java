@@ -155,7 +155,7 @@ public final class SimProcess implements SimThreads.Processor {
                 cluster.hasJournals()
                         ? new JournalConfig(id() * LogJournal.SIZE_BYTES_MIN, JOURNAL_AGE_MS)
                         : new JournalConfig(0),
-                new ClusterMember.Upkeep(2, world.between(300, 5_000), 1_000, Long.MAX_VALUE));
+                new ClusterMember.Upkeep(2, world.between(300, 5_000), 1_000, Long.MAX_VALUE, cluster.scrub()));
     }
 
     // ---- its threads

@@ -8,6 +8,7 @@ import io.lograft.broker.budget.SimpleApiLimits;
 import io.lograft.broker.controller.LeaderReturnSettings;
 import io.lograft.broker.group.GroupSettings;
 import io.lograft.broker.group.MigrationPolicy;
+import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.JournalConfig;
@@ -250,7 +251,10 @@ final class ConfigAssembly {
                 new UpkeepConfig(
                         values.value(RetentionSettingTable.RETENTION_CHECK_INTERVAL),
                         cleaner(),
-                        values.value(StorageSettingTable.MOVE_BYTES_PER_SECOND)));
+                        values.value(StorageSettingTable.MOVE_BYTES_PER_SECOND),
+                        new ScrubConfig(
+                                values.value(StorageSettingTable.SCRUB_BYTES_PER_SECOND),
+                                values.value(StorageSettingTable.SCRUB_INTERVAL_MS))));
     }
 
     private ProduceRules produce(int messageBytesMax) throws ConfigException {

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.host.scrub.ScrubConfig;
 import java.time.Duration;
 
 /**
@@ -9,4 +10,5 @@ import java.time.Duration;
  * @param cleaner the limits of compaction
  * @param moveBytesPerSecond how fast a replica is copied from one directory to another
  */
-public record UpkeepConfig(Duration retentionCheckInterval, CleanerConfig cleaner, long moveBytesPerSecond) {}
+public record UpkeepConfig(
+        Duration retentionCheckInterval, CleanerConfig cleaner, long moveBytesPerSecond, ScrubConfig scrub) {}

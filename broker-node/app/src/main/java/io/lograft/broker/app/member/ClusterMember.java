@@ -19,8 +19,10 @@ import io.lograft.broker.host.HostedReplicas;
 import io.lograft.broker.host.LogStorage;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.host.ReplicaHost;
+import io.lograft.broker.host.Scrubs;
 import io.lograft.broker.host.life.LifeEffect;
 import io.lograft.broker.host.life.LifeEvent;
+import io.lograft.broker.host.scrub.ScrubConfig;
 import io.lograft.broker.log.config.JournalConfig;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.replica.ReplicaSettings;
@@ -68,7 +70,12 @@ public final class ClusterMember {
             Upkeep upkeep) {}
 
     /** The pace of work in the background. */
-    public record Upkeep(int recoveryThreads, long checkpointMs, long retentionCheckMs, long moveBytesPerSecond) {}
+    public record Upkeep(
+            int recoveryThreads,
+            long checkpointMs,
+            long retentionCheckMs,
+            long moveBytesPerSecond,
+            ScrubConfig scrub) {}
 
     /**
      * The process around the member.
@@ -107,6 +114,7 @@ public final class ClusterMember {
     private final DirectoryHosts hosts;
     private final HostedReplicas replicas;
     private final DirectoryMoves moves;
+    private final Scrubs scrubs;
     private final BrokerStartup startup;
     private final LinkWatch links;
     private final VitalsSampler vitals;
@@ -144,6 +152,12 @@ public final class ClusterMember {
         session.addListener(new LivePeers(self, links::watch));
         vitals = new VitalsSampler(loop, environment.storages(), loops.all(), links);
         session.reportVitalsFrom(vitals::sample);
+
+        scrubs = new Scrubs(
+                new Scrubs.Surroundings(session, loop, hosts, peers),
+                environment.threads(),
+                settings.upkeep().scrub());
+        followers.verifyBy(scrubs::verify);
         ReplicaFeed feed = new ReplicaFeed(self, replicas, settings.defaults());
         startup = new BrokerStartup(session, loop, new BrokerStartup.Parts(hosts, replicas, feed, leaders), readiness);
         relay.joined(startup);
@@ -196,10 +210,12 @@ public final class ClusterMember {
         vitals.start();
         startup.begin(settings.defaults().log(), mayJoin);
         loop.scheduleEvery(settings.upkeep().checkpointMs(), hosts::checkpoint);
+        scrubs.start();
     }
 
     /** Ends moves and replication, and closes the logs; to be called after {@link BrokerSession#drain}. */
     public CompletableFuture<Void> stopCleanly() {
+        scrubs.stop();
         moves.close();
         leaders.close();
         return replicas.stopCleanly();
@@ -261,5 +277,9 @@ public final class ClusterMember {
 
     public VitalsSampler vitals() {
         return vitals;
+    }
+
+    public Scrubs scrubs() {
+        return scrubs;
     }
 }

@@ -38,7 +38,8 @@ public final class ClusterMemberSettings {
                         storage.recoveryThreads(),
                         CHECKPOINT_MS,
                         storage.upkeep().retentionCheckInterval().toMillis(),
-                        storage.upkeep().moveBytesPerSecond()));
+                        storage.upkeep().moveBytesPerSecond(),
+                        storage.upkeep().scrub()));
     }
 
     private static SessionConfig session(

@@ -59,9 +59,7 @@ public interface FileStore {
     void rename(String from, String to) throws IOException;
 
     /** Gives a file a second name, which takes no room. False if this store cannot, so that the caller has to copy it. */
-    default boolean link(String path, String secondPath) throws IOException {
-        return false;
-    }
+    boolean link(String path, String secondPath) throws IOException;
 
     /** Deletes a file or an empty directory; false if there was none. An open file stays readable until closed. */
     boolean delete(String path) throws IOException;

@@ -92,6 +92,11 @@ public final class TimedFileStore implements FileStore {
     }
 
     @Override
+    public boolean link(String path, String secondPath) throws IOException {
+        return call(DiskTimer.Kind.OTHER, () -> store.link(path, secondPath));
+    }
+
+    @Override
     public boolean delete(String path) throws IOException {
         return store.delete(path);
     }

@@ -96,6 +96,7 @@ public final class FaultyFileStore implements FileStore {
         private byte[] bytes = new byte[64];
         private int size;
         private long modifiedMs;
+        private boolean isUnreadable;
         private final List<Change> unforced = new ArrayList<>();
         /** The positions of bytes that the page cache has, and that no fsync writes any more. */
         private final BitSet stranded = new BitSet();
@@ -271,6 +272,11 @@ public final class FaultyFileStore implements FileStore {
             contents.stranded.set((int) change.position(), (int) change.position() + change.written());
         }
         contents.unforced.clear();
+    }
+
+    /** Every read of the file fails from now on, as with bad sectors. */
+    public synchronized void failReads(String path) throws IOException {
+        file(path).isUnreadable = true;
     }
 
     /** Cuts a file, durably. */
@@ -457,6 +463,11 @@ public final class FaultyFileStore implements FileStore {
     }
 
     @Override
+    public boolean link(String path, String secondPath) {
+        return false;
+    }
+
+    @Override
     public synchronized boolean delete(String path) throws IOException {
         if (isDirectory(path) && !list(path).isEmpty()) {
             throw new IOException(path + " is not empty");
@@ -576,6 +587,9 @@ public final class FaultyFileStore implements FileStore {
         public int read(ByteBuffer target, long position) throws IOException {
             synchronized (FaultyFileStore.this) {
                 require(false);
+                if (contents.isUnreadable) {
+                    throw new DiskFault.UnreadableException(path(), "Input/output error", null);
+                }
                 int count = (int) Math.max(0, Math.min(target.remaining(), contents.size - position));
                 target.put(contents.bytes, (int) Math.min(position, contents.size), count);
                 return count;

@@ -55,6 +55,11 @@ public abstract class ForwardingStore implements FileStore {
     }
 
     @Override
+    public boolean link(String path, String secondPath) throws IOException {
+        return files.link(path, secondPath);
+    }
+
+    @Override
     public boolean delete(String path) throws IOException {
         return files.delete(path);
     }

@@ -366,6 +366,7 @@ final class RpcRules {
         brokers(QuorumServiceGrpc.getPrepareVoterMethod());
         brokers(TransactionPeerServiceGrpc.getConsultMethod());
         brokers(QueuePeerServiceGrpc.getAskAboutQueueMethod());
+        brokers(ReplicationServiceGrpc.getVerifyReplicaMethod());
         brokers(ReplicationServiceGrpc.getReplicateMethod()).checks((call, request) -> {
             if (request.hasHello()) {
                 demandBroker(call.caller(), request.getHello().getBrokerId());

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.lograft.broker.replica.ReaderState;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.StreamKind;
+import io.lograft.broker.transport.Responder;
 import io.lograft.model.BrokerId;
 import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
@@ -16,13 +17,17 @@ import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.ReplicateResponse;
 import io.lograft.proto.v1.ReplicationServiceGrpc;
 import io.lograft.proto.v1.Unfollow;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
 import io.lograft.wire.GrpcErrors;
 import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +47,8 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
     private final Map<Long, FollowerStream> streams = new ConcurrentHashMap<>();
     private final AtomicLong lastStreamId = new AtomicLong();
     private final CopyThrottle throttle = new CopyThrottle();
+    private volatile Function<VerifyReplicaRequest, CompletableFuture<VerifyReplicaResponse>> verifier = request ->
+            CompletableFuture.failedFuture(GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no log directory is open yet"));
 
     /** Serves followers of the cluster with this id. */
     public ReplicationServer(Supplier<String> clusterId, ReplicaInbox inbox) {
@@ -62,6 +69,16 @@ public final class ReplicationServer extends ReplicationServiceGrpc.ReplicationS
     @Override
     public StreamObserver<ReplicateRequest> replicate(StreamObserver<ReplicateResponse> responses) {
         return new Session((ServerCallStreamObserver<ReplicateResponse>) responses);
+    }
+
+    /** Connects the log directories, which are created after this server. */
+    public void verifyBy(Function<VerifyReplicaRequest, CompletableFuture<VerifyReplicaResponse>> directories) {
+        verifier = directories;
+    }
+
+    @Override
+    public void verifyReplica(VerifyReplicaRequest request, StreamObserver<VerifyReplicaResponse> peer) {
+        Responder.serve(peer, () -> verifier.apply(request));
     }
 
     /** The callbacks of one stream, which come one at a time. */

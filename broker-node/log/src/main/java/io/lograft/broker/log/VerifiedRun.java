@@ -1,0 +1,47 @@
+package io.lograft.broker.log;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Batches of one segment that were read from its file, and found intact.
+ *
+ * @param nextOffset follows the last of them
+ * @param damage what has ended the run, if anything
+ */
+public record VerifiedRun(long nextOffset, int sizeBytes, Optional<CorruptLogException> damage) {
+    static VerifiedRun of(LogView view, long fromOffset, int bytesMax) throws IOException {
+        long next = Math.max(fromOffset, view.logStartOffset());
+        if (next >= view.logEndOffset()) {
+            return new VerifiedRun(next, 0, Optional.empty());
+        }
+        int index = view.segmentOf(next);
+        SegmentView segment = view.segment(index);
+        // An old segment is to come from the disk, and not to push other pages out of the cache.
+        boolean isSealed = index < view.segmentCount() - 1;
+        if (isSealed && next == segment.baseOffset()) {
+            segment.log().evict(segment.sizeBytes());
+        }
+        int sizeBytes = 0;
+        try {
+            BatchScanner scanner = segment.seek(next);
+            while (next < Math.min(segment.nextOffset(), view.logEndOffset()) && sizeBytes < bytesMax) {
+                if (sizeBytes > 0 && !scanner.nextHeader()) {
+                    throw scanner.corruption();
+                }
+                scanner.requireChecksumInPieces();
+                LogReader.requireEpochs(
+                        view, List.of(scanner.header()), segment.log().path(), scanner.position());
+                next = scanner.nextOffset();
+                sizeBytes += scanner.header().sizeBytes();
+            }
+            if (isSealed) {
+                segment.log().evict(scanner.nextPosition());
+            }
+            return new VerifiedRun(next, sizeBytes, Optional.empty());
+        } catch (CorruptLogException damage) {
+            return new VerifiedRun(next, sizeBytes, Optional.of(damage));
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.host.scrub.ScrubCore;
+import io.lograft.broker.host.scrub.ScrubProgress;
+import io.lograft.broker.host.scrub.ScrubStep;
+import io.lograft.broker.log.LogPatch;
+import io.lograft.broker.log.VerifiedRun;
+import io.lograft.broker.log.io.CheckpointFile;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.proto.v1.ReplicationServiceGrpc;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
+import io.lograft.wire.WireBytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shell of {@link ScrubCore}: executes its steps one at a time, pauses between them, and stores its progress. Owned
+ * by: the directory's scrub thread, but for the public methods.
+ */
+public final class DirectoryScrub {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryScrub.class);
+    private static final String FILE = "scrub-checkpoint";
+    private static final long STORE_MS = 30_000;
+    private static final long ANSWER_MS_MAX = 10_000;
+
+    private final Scrubs.Surroundings broker;
+    private final DirectoryHosts.Host host;
+    private final Executor thread;
+    private final ScrubConfig config;
+    private final Clock clock;
+    private final AtomicLong verifiedBytes = new AtomicLong();
+    private final AtomicLong findings = new AtomicLong();
+    private final AtomicLong patches = new AtomicLong();
+    private volatile ScrubProgress progress = ScrubProgress.NONE;
+    private volatile boolean isStopped;
+
+    private ScrubCore core;
+    private ScrubProgress stored;
+    private long storedMs;
+    private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
+
+    DirectoryScrub(Scrubs.Surroundings broker, DirectoryHosts.Host host, Executor thread, ScrubConfig config) {
+        this.broker = broker;
+        this.host = host;
+        this.thread = thread;
+        this.config = config;
+        this.clock = broker.loop().clock();
+    }
+
+    /** Any thread. */
+    void start() {
+        thread.execute(() -> {
+            stored = read();
+            storedMs = clock.nowMs();
+            progress = stored;
+            core = new ScrubCore(new ScrubbedReplicas(broker.controller(), host), config.intervalMs(), stored);
+            continueAfter(config.startDelayMs());
+        });
+    }
+
+    /** Any thread. */
+    void stop() {
+        isStopped = true;
+    }
+
+    private void continueAfter(long pauseMs) {
+        broker.loop().execute(() -> broker.loop().schedule(pauseMs, () -> onThread(this::step)));
+    }
+
+    private void onThread(Runnable task) {
+        if (!isStopped && broker.hosts().usable().contains(host)) {
+            thread.execute(task);
+        }
+    }
+
+    private void step() {
+        if (isStopped) {
+            return;
+        }
+        Optional<ScrubStep> step = isAllowed() ? core.next(clock.nowMs(), clock.wallMs()) : Optional.empty();
+        store();
+        if (step.isEmpty()) {
+            continueAfter(config.restMs());
+            return;
+        }
+        PartitionRuntime replica = host.replicas()
+                .replica(step.get().id())
+                .filter(running -> !running.hasFailed())
+                .orElse(null);
+        if (replica == null) {
+            core.interrupted(clock.nowMs());
+            pause(0);
+            return;
+        }
+        switch (step.get()) {
+            case ScrubStep.Verify verify -> verify(replica, verify.offset());
+            case ScrubStep.Patch patch ->
+                ask(
+                        replica,
+                        patch.peer(),
+                        request(replica, patch.offset()).setWithBatches(true),
+                        answer -> patch(replica, patch, WireBytes.take(answer.getBatches())),
+                        () -> {});
+            case ScrubStep.Survey survey ->
+                ask(
+                        replica,
+                        survey.peer(),
+                        request(replica, survey.offset()),
+                        answer -> {
+                            core.surveyed(survey.peer(), answer.getNextOffset(), answer.getLogEndOffset());
+                            pause(answer.getSizeBytes());
+                        },
+                        () -> core.surveyFailed(survey.peer()));
+            case ScrubStep.Refill refill -> verify(replica, refill.offset()).ifPresent(replica::readFailed);
+        }
+    }
+
+    /** Brokers of older versions cannot help with a repair. */
+    private boolean isAllowed() {
+        ClusterImage image = broker.controller().image();
+        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+                && image.broker(broker.controller().registration().id())
+                        .filter(BrokerImage::isLive)
+                        .isPresent();
+    }
+
+    private void pause(int sizeBytes) {
+        continueAfter(config.pauseMs(sizeBytes));
+    }
+
+    // ---- steps
+
+    /** Returns the damage at this very offset. */
+    private Optional<IOException> verify(PartitionRuntime replica, long offset) {
+        try {
+            VerifiedRun run = replica.log().verify(offset, ReplicaVerifier.STEP_BYTES);
+            verifiedBytes.addAndGet(run.sizeBytes());
+            run.damage()
+                    .ifPresentOrElse(
+                            damage -> found(replica, run.nextOffset(), damage),
+                            () -> core.verified(run.nextOffset(), replica.log().logEndOffset()));
+            pause(run.sizeBytes());
+            return run.damage().filter(damage -> run.nextOffset() == offset).map(damage -> damage);
+        } catch (IOException failed) {
+            pause(0);
+            if (failed instanceof ClosedChannelException || DiskFault.isLackOfDescriptors(failed)) {
+                core.interrupted(clock.nowMs());
+                return Optional.empty();
+            }
+            found(replica, offset, failed);
+            return Optional.of(failed);
+        }
+    }
+
+    private void found(PartitionRuntime replica, long offset, IOException damage) {
+        if (core.damaged(offset)) {
+            findings.incrementAndGet();
+            LOG.error("{}: the scrub has found damage in {}: {}", replica.name(), this, DiskFault.inWords(damage));
+        }
+    }
+
+    private static VerifyReplicaRequest.Builder request(PartitionRuntime replica, long offset) {
+        return VerifyReplicaRequest.newBuilder()
+                .setTopicId(WireBytes.topicId(replica.id().topic()))
+                .setPartition(replica.id().partition())
+                .setOffset(offset);
+    }
+
+    private void ask(
+            PartitionRuntime replica,
+            BrokerId peer,
+            VerifyReplicaRequest.Builder request,
+            Consumer<VerifyReplicaResponse> answered,
+            Runnable failed) {
+        broker.peers()
+                .ask(peer, ReplicationServiceGrpc.getVerifyReplicaMethod(), request.build(), ANSWER_MS_MAX)
+                .whenComplete((answer, failure) -> onThread(() -> {
+                    if (failure == null) {
+                        answered.accept(answer);
+                        return;
+                    }
+                    LOG.warn(
+                            "{}: broker {} cannot help with the repair: {}",
+                            replica.name(),
+                            peer,
+                            failure.getMessage());
+                    failed.run();
+                    pause(0);
+                }));
+    }
+
+    private void patch(PartitionRuntime replica, ScrubStep.Patch step, ByteBuffer offered) {
+        Consumer<IOException> failed = cause -> {
+            LOG.warn("{}: the damage cannot be overwritten: {}", replica.name(), DiskFault.inWords(cause));
+            pause(offered.remaining());
+        };
+        try {
+            LogPatch patch = replica.log().planPatch(step.offset(), offered).orElse(null);
+            if (patch == null) {
+                LOG.info("{}: the batches of broker {} do not fit the damaged place", replica.name(), step.peer());
+                pause(offered.remaining());
+                return;
+            }
+            FileWork.then(
+                    replica.storage().withLog((log, highWatermark) -> log.patch(patch)),
+                    this::onThread,
+                    isWritten -> {
+                        if (Boolean.TRUE.equals(isWritten)) {
+                            force(replica, patch, step.peer());
+                        }
+                        pause(offered.remaining());
+                    },
+                    failed);
+        } catch (IOException unreadable) {
+            failed.accept(unreadable);
+        }
+    }
+
+    private void force(PartitionRuntime replica, LogPatch patch, BrokerId peer) {
+        try {
+            patch.force();
+            patches.incrementAndGet();
+            LOG.warn("{}: the scrub has repaired {} from broker {}", replica.name(), patch, peer);
+        } catch (ClosedChannelException closed) {
+            LOG.info("{}: the segment was closed during its repair", replica.name());
+        } catch (IOException failed) {
+            writeFailed("a repair of " + replica.name(), failed);
+        }
+    }
+
+    // ---- progress
+
+    private ScrubProgress read() {
+        try {
+            return CheckpointFile.read(host.storage().directory().store(), FILE)
+                    .flatMap(ScrubProgress::parse)
+                    .orElse(ScrubProgress.NONE);
+        } catch (IOException failed) {
+            LOG.warn("the scrub of {} starts over: {}", this, DiskFault.inWords(failed));
+            return ScrubProgress.NONE;
+        }
+    }
+
+    private void store() {
+        ScrubProgress now = core.progress();
+        progress = now;
+        boolean isDue = clock.nowMs() - storedMs >= STORE_MS
+                || now.endedMs() != stored.endedMs()
+                || now.damagedCount() != stored.damagedCount();
+        if (isDue && !now.equals(stored) && storing.isDone()) {
+            stored = now;
+            storedMs = clock.nowMs();
+            storing = host.replicas()
+                    .write(() ->
+                            CheckpointFile.replace(host.storage().directory().store(), FILE, now.lines()));
+            FileWork.then(
+                    storing, this::onThread, nothing -> {}, failed -> writeFailed("the scrub's progress", failed));
+        }
+    }
+
+    private void writeFailed(String what, IOException failed) {
+        if (DiskFault.of(failed) == DiskFault.DIRECTORY) {
+            broker.hosts().fail(host.id(), what, failed);
+        } else {
+            LOG.warn("{} cannot be stored in {}: {}", what, this, DiskFault.inWords(failed));
+        }
+    }
+
+    public ScrubProgress progress() {
+        return progress;
+    }
+
+    public long verifiedBytes() {
+        return verifiedBytes.get();
+    }
+
+    /** How many damaged places this process has found. */
+    public long findings() {
+        return findings.get();
+    }
+
+    /** How many damaged places this process has overwritten. */
+    public long patches() {
+        return patches.get();
+    }
+
+    /** The directory's path. */
+    @Override
+    public String toString() {
+        return host.storage().disk().toString();
+    }
+}

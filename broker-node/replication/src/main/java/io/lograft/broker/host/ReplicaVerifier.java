@@ -1,0 +1,80 @@
+package io.lograft.broker.host;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.log.LogRead;
+import io.lograft.broker.log.PartitionLog;
+import io.lograft.broker.log.VerifiedRun;
+import io.lograft.broker.log.io.DiskFault;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
+import io.lograft.wire.GrpcErrors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Verifies the replicas of one directory for peers that repair theirs. Damage that it meets does not make a replica
+ * lost, because the peer's is damaged too. It is left to this directory's own scrub. Safe for use by several threads.
+ */
+final class ReplicaVerifier {
+    static final int STEP_BYTES = 1 << 20;
+    private static final int WAITING_MAX = 16;
+
+    private final Executor thread;
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+
+    ReplicaVerifier(Executor thread) {
+        this.thread = thread;
+    }
+
+    CompletableFuture<VerifyReplicaResponse> verify(PartitionLog log, VerifyReplicaRequest request) {
+        if (!waiting.tryAcquire()) {
+            throw GrpcErrors.exception(
+                    ErrorCode.BUSY, WAITING_MAX + " verifications wait for the disk of " + log.name());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return read(log, request);
+                    } catch (IOException failed) {
+                        throw GrpcErrors.exception(ErrorCode.STORAGE_ERROR, DiskFault.inWords(failed));
+                    } finally {
+                        waiting.release();
+                    }
+                },
+                thread);
+    }
+
+    /** Continues into the next segments, because the peer's may end elsewhere. */
+    private static VerifyReplicaResponse read(PartitionLog log, VerifyReplicaRequest request) throws IOException {
+        long offset = Math.max(request.getOffset(), log.logStartOffset());
+        int sizeBytes = 0;
+        ByteString batches = ByteString.EMPTY;
+        while (sizeBytes < STEP_BYTES) {
+            VerifiedRun run = log.verify(offset, STEP_BYTES - sizeBytes);
+            if (run.sizeBytes() == 0) {
+                if (sizeBytes == 0 && run.damage().isPresent()) {
+                    throw run.damage().get();
+                }
+                break;
+            }
+            if (request.getWithBatches()
+                    && log.read(offset, run.sizeBytes(), run.nextOffset()) instanceof LogRead.Batches read) {
+                for (ByteBuffer slice : read.slices()) {
+                    batches = batches.concat(ByteString.copyFrom(slice.duplicate()));
+                }
+            }
+            offset = run.nextOffset();
+            sizeBytes += run.sizeBytes();
+        }
+        return VerifyReplicaResponse.newBuilder()
+                .setNextOffset(offset)
+                .setSizeBytes(sizeBytes)
+                .setLogEndOffset(log.logEndOffset())
+                .setBatches(batches)
+                .build();
+    }
+}

@@ -1,0 +1,43 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.host.scrub.ScrubFacts;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the facts for a scrub off its directory and the newest metadata. */
+record ScrubbedReplicas(ControllerLink controller, DirectoryHosts.Host host) implements ScrubFacts {
+    @Override
+    public Stream<PartitionId> replicas() {
+        return host.replicas().replicas().stream().map(PartitionRuntime::id);
+    }
+
+    @Override
+    public Optional<Others> others(PartitionId id) {
+        ClusterImage image = controller.image();
+        BrokerId self = controller.registration().id();
+        return image.partition(id)
+                .filter(partition -> partition
+                        .replica(self)
+                        .filter(own -> own.directory().equals(host.id()))
+                        .isPresent())
+                .map(partition -> {
+                    List<BrokerId> live = partition.replicaIds().stream()
+                            .filter(peer -> !peer.equals(self)
+                                    && image.broker(peer)
+                                            .filter(BrokerImage::isLive)
+                                            .isPresent())
+                            .toList();
+                    return new Others(
+                            live,
+                            live.stream().filter(partition.isr()::contains).toList(),
+                            image.topic(id.topic()).orElseThrow().minimum(partition));
+                });
+    }
+}

@@ -1,0 +1,68 @@
+package io.lograft.broker.host;
+
+import io.lograft.broker.cluster.ControllerLink;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.ThreadSource;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.proto.v1.VerifyReplicaRequest;
+import io.lograft.proto.v1.VerifyReplicaResponse;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Gives each log directory a scrub and a verifier, which share a thread. Safe for use by several threads. */
+public final class Scrubs {
+    /** The parts of the broker that a scrub uses. The loop only keeps its timers. */
+    public record Surroundings(ControllerLink controller, EventLoop loop, DirectoryHosts hosts, PeerCalls peers) {}
+
+    private final DirectoryHosts hosts;
+    private final List<DirectoryScrub> scrubs = new ArrayList<>();
+    private final Map<DirectoryId, ReplicaVerifier> verifiers = new HashMap<>();
+
+    public Scrubs(Surroundings broker, ThreadSource threads, ScrubConfig config) {
+        hosts = broker.hosts();
+        for (DirectoryHosts.Host host : hosts.all()) {
+            Executor thread = threads.workers("scrub", 1);
+            verifiers.put(host.id(), new ReplicaVerifier(thread));
+            if (config.bytesPerSecond() > 0) {
+                scrubs.add(new DirectoryScrub(broker, host, thread, config));
+            }
+        }
+    }
+
+    public void start() {
+        scrubs.forEach(DirectoryScrub::start);
+    }
+
+    public void stop() {
+        scrubs.forEach(DirectoryScrub::stop);
+    }
+
+    /** Empty if the scrub is turned off. */
+    public List<DirectoryScrub> all() {
+        return List.copyOf(scrubs);
+    }
+
+    /** Answers a peer, also if the scrub is turned off here. */
+    public CompletableFuture<VerifyReplicaResponse> verify(VerifyReplicaRequest request) {
+        PartitionId id = new PartitionId(WireBytes.topicId(request.getTopicId()), request.getPartition());
+        for (DirectoryHosts.Host host : hosts.usable()) {
+            Optional<PartitionRuntime> replica = host.replicas().replica(id).filter(running -> !running.hasFailed());
+            if (replica.isPresent()) {
+                return verifiers.get(host.id()).verify(replica.get().log(), request);
+            }
+        }
+        throw GrpcErrors.exception(ErrorCode.UNKNOWN_PARTITION, "no replica of " + id + " runs here");
+    }
+}

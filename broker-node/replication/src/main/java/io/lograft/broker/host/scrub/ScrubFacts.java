@@ -1,0 +1,30 @@
+package io.lograft.broker.host.scrub;
+
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What {@link ScrubCore} reads of its directory and of the metadata. */
+public interface ScrubFacts {
+    /** The replicas that run in the directory. */
+    Stream<PartitionId> replicas();
+
+    /** Empty if the partition is deleted, or has no replica in the directory. */
+    Optional<Others> others(PartitionId id);
+
+    /**
+     * The other replicas of a partition.
+     *
+     * @param live their brokers, as far as they are live
+     * @param inSync the members of the ISR among those
+     * @param minimum the size of the ISR that writes need
+     */
+    record Others(List<BrokerId> live, List<BrokerId> inSync, int minimum) {
+        /** The replicas that could stand in for this one. There are none if writes would stop without it. */
+        List<BrokerId> standIns() {
+            return inSync.size() >= minimum ? inSync : List.of();
+        }
+    }
+}

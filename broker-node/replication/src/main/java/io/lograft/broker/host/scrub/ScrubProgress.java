@@ -1,0 +1,65 @@
+package io.lograft.broker.host.scrub;
+
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the scrub of a directory remembers over a restart.
+ *
+ * @param beganMs when the last pass began, 0 before the first
+ * @param endedMs when a pass ended last, 0 before that
+ * @param pass where the running pass continues
+ * @param repairs where the repairs continue
+ */
+public record ScrubProgress(long beganMs, long endedMs, Optional<Point> pass, List<Point> repairs) {
+    public static final ScrubProgress NONE = new ScrubProgress(0, 0, Optional.empty(), List.of());
+
+    /** An offset of a replica, and whether it is known to be damaged. */
+    public record Point(PartitionId id, long offset, boolean isDamaged) {
+        private String line(String kind) {
+            return kind + " " + id.topic() + " " + id.partition() + " " + offset + " " + isDamaged;
+        }
+
+        private static Point parse(String[] fields) {
+            return new Point(
+                    new PartitionId(TopicId.parse(fields[1]), Integer.parseInt(fields[2])),
+                    Long.parseLong(fields[3]),
+                    Boolean.parseBoolean(fields[4]));
+        }
+    }
+
+    public long damagedCount() {
+        return repairs.stream().filter(Point::isDamaged).count();
+    }
+
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>(List.of(Long.toString(beganMs), Long.toString(endedMs)));
+        pass.ifPresent(point -> lines.add(point.line("pass")));
+        repairs.forEach(point -> lines.add(point.line("repair")));
+        return lines;
+    }
+
+    /** Empty if these are not the {@link #lines} of a progress. */
+    public static Optional<ScrubProgress> parse(List<String> lines) {
+        try {
+            return Optional.of(new ScrubProgress(
+                    Long.parseLong(lines.get(0)),
+                    Long.parseLong(lines.get(1)),
+                    points(lines, "pass").findFirst(),
+                    points(lines, "repair").toList()));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    private static Stream<Point> points(List<String> lines, String kind) {
+        return lines.stream()
+                .map(line -> line.split(" ", -1))
+                .filter(fields -> fields[0].equals(kind))
+                .map(Point::parse);
+    }
+}

@@ -1,0 +1,21 @@
+package io.lograft.broker.host.scrub;
+
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+
+/** An output of {@link ScrubCore}. The shell reports its outcome before it asks for the next. */
+public sealed interface ScrubStep {
+    PartitionId id();
+
+    /** Verify some batches of the replica here. */
+    record Verify(PartitionId id, long offset) implements ScrubStep {}
+
+    /** Overwrite the damage at this offset with a peer's batches. */
+    record Patch(PartitionId id, long offset, BrokerId peer) implements ScrubStep {}
+
+    /** Have a peer verify some batches of its replica. */
+    record Survey(PartitionId id, long offset, BrokerId peer) implements ScrubStep {}
+
+    /** Report the replica as lost, if it is still damaged at this offset. */
+    record Refill(PartitionId id, long offset) implements ScrubStep {}
+}

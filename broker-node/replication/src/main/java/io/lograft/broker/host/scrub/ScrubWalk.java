@@ -1,0 +1,135 @@
+package io.lograft.broker.host.scrub;
+
+import io.lograft.model.Backoff;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The scrub's way through one replica. At damage it tries the remedies in this order:
+ *
+ * <ol>
+ * <li>A patch from each live peer. That drops nothing, so it also heals replicas that are all damaged in different places.
+ * <li>A refill, once an in-sync peer has verified its whole log, and if writes continue without this replica.
+ * <li>A pause, after which it begins again. The replica continues to serve what is intact.
+ * </ol>
+ */
+final class ScrubWalk {
+    private static final Backoff RETRIES = new Backoff(10_000, 3_600_000);
+
+    /** A way through one log. It ends where the log ended at first, because a log may grow faster than it is read. */
+    private static final class Stretch {
+        private long offset;
+        private long endOffset = Long.MAX_VALUE;
+
+        void advance(long nextOffset, long logEndOffset) {
+            offset = nextOffset;
+            endOffset = Math.min(endOffset, logEndOffset);
+        }
+
+        boolean isOver() {
+            return offset >= endOffset;
+        }
+    }
+
+    private final PartitionId id;
+    private final Stretch own = new Stretch();
+    private final Set<BrokerId> patchedFrom = new HashSet<>();
+    private final Set<BrokerId> unsound = new HashSet<>();
+    private final Map<BrokerId, Stretch> surveys = new HashMap<>();
+    private boolean isDamaged;
+    private boolean needsRemedy;
+    private long pauseMs;
+    private long dueMs = Long.MIN_VALUE;
+
+    ScrubWalk(ScrubProgress.Point point) {
+        id = point.id();
+        own.offset = point.offset();
+        isDamaged = point.isDamaged();
+    }
+
+    /** Empty while it pauses. */
+    Optional<ScrubStep> next(ScrubFacts.Others others, long nowMs) {
+        if (nowMs < dueMs) {
+            return Optional.empty();
+        }
+        if (!needsRemedy) {
+            return Optional.of(new ScrubStep.Verify(id, own.offset));
+        }
+        for (BrokerId peer : others.live()) {
+            if (patchedFrom.add(peer)) {
+                // The next verification shows whether the patch has helped.
+                needsRemedy = false;
+                return Optional.of(new ScrubStep.Patch(id, own.offset, peer));
+            }
+        }
+        for (BrokerId peer : others.standIns()) {
+            Stretch survey = surveys.computeIfAbsent(peer, absent -> new Stretch());
+            if (survey.isOver()) {
+                pause(nowMs);
+                return Optional.of(new ScrubStep.Refill(id, own.offset));
+            }
+            if (!unsound.contains(peer)) {
+                return Optional.of(new ScrubStep.Survey(id, survey.offset, peer));
+            }
+        }
+        pause(nowMs);
+        return Optional.empty();
+    }
+
+    void verified(long nextOffset, long logEndOffset) {
+        own.advance(nextOffset, logEndOffset);
+        isDamaged = false;
+        pauseMs = 0;
+        forgetAttempts();
+    }
+
+    /** True if the damage is news. */
+    boolean damaged(long offset) {
+        boolean isNews = !isDamaged || offset != own.offset;
+        if (isNews) {
+            forgetAttempts();
+        }
+        own.offset = offset;
+        isDamaged = true;
+        needsRemedy = true;
+        return isNews;
+    }
+
+    void surveyed(BrokerId peer, long nextOffset, long logEndOffset) {
+        surveys.get(peer).advance(nextOffset, logEndOffset);
+    }
+
+    void surveyFailed(BrokerId peer) {
+        unsound.add(peer);
+    }
+
+    void pause(long nowMs) {
+        pauseMs = RETRIES.afterMs(pauseMs);
+        dueMs = nowMs + pauseMs;
+        forgetAttempts();
+    }
+
+    private void forgetAttempts() {
+        needsRemedy = false;
+        patchedFrom.clear();
+        unsound.clear();
+        surveys.clear();
+    }
+
+    boolean isOver() {
+        return !isDamaged && own.isOver();
+    }
+
+    PartitionId id() {
+        return id;
+    }
+
+    ScrubProgress.Point point() {
+        return new ScrubProgress.Point(id, own.offset, isDamaged);
+    }
+}

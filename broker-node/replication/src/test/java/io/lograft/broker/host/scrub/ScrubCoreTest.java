@@ -1,0 +1,118 @@
+package io.lograft.broker.host.scrub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The order of the scrub's steps, and when it gives a replica up. */
+final class ScrubCoreTest implements ScrubFacts {
+    private static final PartitionId FIRST = new PartitionId(new TopicId(1, 1), 0);
+    private static final PartitionId SECOND = new PartitionId(new TopicId(1, 1), 1);
+    private static final BrokerId PEER = new BrokerId(2);
+    private static final long INTERVAL_MS = 1_000_000;
+
+    private List<PartitionId> replicas = List.of(FIRST);
+    private Others others = new Others(List.of(PEER), List.of(PEER), 1);
+    private ScrubCore core = new ScrubCore(this, INTERVAL_MS, ScrubProgress.NONE);
+    private long nowMs = 1;
+
+    @Test
+    void aPassDoesNotChaseAGrowingLogAndTheNextWaitsForItsInterval() {
+        next();
+        core.verified(5, 10);
+        next();
+        core.verified(10, 50);
+        assertThat(next()).isEmpty();
+        restart();
+        assertThat(next()).isEmpty();
+
+        nowMs += INTERVAL_MS;
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 0));
+    }
+
+    @Test
+    void theOnlyCopyStaysAndIsRememberedWhileThePassContinues() {
+        replicas = List.of(FIRST, SECOND);
+        others = new Others(List.of(), List.of(), 1);
+        next();
+        core.damaged(7);
+        assertThat(next()).contains(new ScrubStep.Verify(SECOND, 0));
+        core.verified(3, 10);
+
+        restart();
+        assertThat(core.progress().damagedCount()).isOne();
+        assertThat(next()).contains(new ScrubStep.Verify(SECOND, 3));
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+        replicas = List.of();
+        assertThat(next()).isEmpty();
+        assertThat(core.progress().damagedCount()).isZero();
+    }
+
+    @Test
+    void aRefillWaitsUntilAPeerHasVerifiedItsWholeLog() {
+        surveyHalf();
+        core.surveyed(PEER, 10, 20);
+        assertThat(next()).contains(new ScrubStep.Refill(FIRST, 7));
+    }
+
+    @Test
+    void aPeerThatIsDamagedElsewhereAllowsNoRefill() {
+        surveyHalf();
+        core.surveyFailed(PEER);
+        assertThat(next()).isEmpty();
+        nowMs += 10_000;
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+    }
+
+    @Test
+    void aPeerThatHasLeftTheIsrAllowsNoRefill() {
+        surveyHalf();
+        core.surveyed(PEER, 10, 10);
+        others = new Others(List.of(PEER), List.of(), 1);
+        assertThat(next()).isEmpty();
+    }
+
+    @Test
+    void noRefillTakesTheIsrBelowItsMinimum() {
+        surveyHalf();
+        core.surveyed(PEER, 10, 10);
+        others = new Others(List.of(PEER), List.of(PEER), 2);
+        assertThat(next()).isEmpty();
+    }
+
+    private void surveyHalf() {
+        next();
+        assertThat(core.damaged(7)).isTrue();
+        assertThat(next()).contains(new ScrubStep.Patch(FIRST, 7, PEER));
+        assertThat(next()).contains(new ScrubStep.Verify(FIRST, 7));
+        assertThat(core.damaged(7)).isFalse();
+        assertThat(next()).contains(new ScrubStep.Survey(FIRST, 0, PEER));
+        core.surveyed(PEER, 5, 10);
+        assertThat(next()).contains(new ScrubStep.Survey(FIRST, 5, PEER));
+    }
+
+    private Optional<ScrubStep> next() {
+        return core.next(nowMs, nowMs);
+    }
+
+    private void restart() {
+        core = new ScrubCore(
+                this, INTERVAL_MS, ScrubProgress.parse(core.progress().lines()).orElseThrow());
+    }
+
+    @Override
+    public Stream<PartitionId> replicas() {
+        return replicas.stream();
+    }
+
+    @Override
+    public Optional<Others> others(PartitionId id) {
+        return replicas.contains(id) ? Optional.of(others) : Optional.empty();
+    }
+}

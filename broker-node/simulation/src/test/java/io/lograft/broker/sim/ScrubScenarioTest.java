@@ -1,0 +1,160 @@
+package io.lograft.broker.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.lograft.broker.host.DirectoryScrub;
+import io.lograft.broker.host.scrub.ScrubConfig;
+import io.lograft.broker.host.scrub.ScrubProgress;
+import io.lograft.broker.log.config.RetentionConfig;
+import io.lograft.broker.log.io.FaultyFileStore;
+import io.lograft.broker.log.io.WholeFile;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.model.FlushMode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Old segments rot in a simulated cluster under load. Every story ends with a comparison of all replicas' files. */
+@Tag("simulation")
+class ScrubScenarioTest {
+    private static final ScrubConfig FAST = new ScrubConfig(16 << 20, 1_000);
+    private static final String FIRST = "events-0/00000000000000000000.log";
+
+    private SimCluster cluster;
+
+    private void tell(ScrubConfig config, ThrowingCallable story) {
+        cluster = LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> new SimCluster(seed, SimWorkload.PLAIN, Mutation.NONE, false))
+                .filter(drawn -> drawn.size() == 3 && drawn.minimum() == 2 && drawn.wantedMode() == FlushMode.COMMIT)
+                .filter(drawn -> drawn.retention().equals(new RetentionConfig(-1, -1))
+                        && drawn.machine(1).storage().disks().size() == 1
+                        && !drawn.holdsGroups(new PartitionId(new TopicId(1, 1), 0)))
+                .findFirst()
+                .orElseThrow();
+        cluster.scrub(config);
+        cluster.run(() -> {
+            pass(5_000);
+            assertThat(partition().isr()).hasSize(3);
+            assertThatCode(story).doesNotThrowAnyException();
+        });
+    }
+
+    @Test
+    void replicasThatAreAllDamagedHealEachOtherAndStayInSync() {
+        tell(FAST, () -> {
+            byte[] sound = WholeFile.read(files(1), FIRST);
+            int epoch = partition().partitionEpoch();
+            files(1).flipBit(FIRST, 0, 0);
+            files(2).flipBit(FIRST, 0, 0);
+            files(2).flipBit(FIRST, sound.length / 2, 3);
+            files(3).cut(FIRST, sound.length / 2);
+            pass(4_000);
+
+            for (int broker = 1; broker <= 3; broker++) {
+                assertThat(WholeFile.read(files(broker), FIRST)).isEqualTo(sound);
+                assertThat(scrub(broker).patches()).isPositive();
+                assertThat(scrub(broker).progress().damagedCount()).isZero();
+            }
+            assertThat(partition().partitionEpoch()).isEqualTo(epoch);
+        });
+    }
+
+    @Test
+    void withoutAGoodCopyNoReplicaIsGivenUpUntilOneAppears() {
+        tell(FAST, () -> {
+            int epoch = partition().partitionEpoch();
+            for (int broker = 1; broker <= 3; broker++) {
+                files(broker).flipBit(FIRST, 30, 0);
+            }
+            pass(4_000);
+            assertThat(List.of(1, 2, 3))
+                    .allMatch(broker -> scrub(broker).progress().damagedCount() == 1);
+
+            files(1).flipBit(FIRST, 30, 0);
+            cluster.await("the repairs", () -> scrub(2).patches() + scrub(3).patches() == 2);
+            assertThat(partition().partitionEpoch()).isEqualTo(epoch);
+        });
+    }
+
+    @Test
+    void aFollowerWithAnUnreadableSegmentIsRefilled() {
+        tell(FAST, () -> {
+            int follower = partition().leader() % 3 + 1;
+            files(follower).failReads(FIRST);
+
+            cluster.await("the loss", () -> partition().isr().size() == 2);
+            cluster.await("the refill", () -> partition().isr().size() == 3);
+            cluster.await(
+                    "the end of the alarm", () -> scrub(follower).progress().damagedCount() == 0);
+            assertThat(scrub(follower).findings()).isOne();
+        });
+    }
+
+    @Test
+    void aPassKeepsItsRateAndContinuesAfterAKill() {
+        // Each of the small segments takes two seconds.
+        tell(new ScrubConfig(32 << 10, 4_000), () -> {
+            pass(28_000);
+            ScrubProgress before = scrub(1).progress();
+            assertThat(scrub(1).verifiedBytes()).isBetween(10_000L, 17 * 2_048L);
+            cluster.machine(1).crash();
+            cluster.machine(1).start();
+            pass(1_000);
+
+            assertThat(scrub(1).progress().beganMs()).isEqualTo(before.beganMs());
+            assertThat(scrub(1).progress().pass().orElseThrow().offset())
+                    .isGreaterThan(before.pass().orElseThrow().offset() / 2);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "COMPACTED", "TIERED"})
+    void truncationsCompactionsAndFaultsAreNotTakenForDamage(SimWorkload workload) {
+        for (long seed = 1; seed <= 6; seed++) {
+            cluster = new SimCluster(seed, workload, Mutation.NONE, false);
+            cluster.scrub(FAST);
+            Set<DirectoryScrub> scrubs = new HashSet<>();
+            collect(scrubs);
+            cluster.run();
+
+            assertThat(scrubs).as("seed %d", seed).allMatch(scrub -> scrub.findings() == 0);
+
+            assertThat(scrubs.stream().anyMatch(scrub -> scrub.verifiedBytes() > 0))
+                    .isEqualTo(cluster.quorum().image().metadataVersion() >= MetadataVersion.BROKER_HEALTH);
+        }
+    }
+
+    private void collect(Set<DirectoryScrub> scrubs) {
+        cluster.machines().stream()
+                .filter(SimMachine::isRunning)
+                .forEach(machine ->
+                        scrubs.addAll(machine.process().member().scrubs().all()));
+        cluster.world().after(500, () -> collect(scrubs));
+    }
+
+    private PartitionImage partition() {
+        return cluster.partitionImage(cluster.userPartitions().getFirst()).orElseThrow();
+    }
+
+    private FaultyFileStore files(int broker) {
+        return cluster.machine(broker).storage().disks().getFirst().files();
+    }
+
+    private DirectoryScrub scrub(int broker) {
+        return cluster.process(broker).member().scrubs().all().getFirst();
+    }
+
+    private void pass(long ms) {
+        cluster.world().runUntil(cluster.world().nowMs() + ms);
+    }
+}
