@@ -3,6 +3,7 @@ package io.lograft.cli.log;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
 import io.lograft.model.TopicPartition;
@@ -16,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code log repair}: makes the damaged logs of a stopped broker usable again. */
 @Command(
@@ -25,16 +28,24 @@ import picocli.CommandLine.Parameters;
                 "Make the logs that a broker's start finds damaged usable again, for partitions that have no other"
                         + " replica. Each is cut before its damage, and the segments that change are kept. The broker must be stopped.",
         footer = {"", "Example:", "  lograft log repair data/log"})
-final class LogRepairCommand implements Callable<Result> {
+final class LogRepairCommand implements Callable<Integer> {
     private static final String IDENTITY = "meta.properties";
 
     @Parameters(paramLabel = "DIR", description = "A log directory, or the directory of one partition in it.")
     private Path path;
 
+    @Spec
+    private CommandSpec spec;
+
     record RepairedLog(String topic, int partition, String damage, long logEndOffset, List<String> keptIn) {}
 
     @Override
-    public Result call() {
+    public Integer call() {
+        CliContext.of(spec).print(run());
+        return 0;
+    }
+
+    private Result run() {
         try {
             Path given = path.toRealPath();
             Path root = Files.exists(given.resolve(IDENTITY))
@@ -92,12 +103,17 @@ final class LogRepairCommand implements Callable<Result> {
             }
         }
         List<String> lines = repaired.stream().map(LogRepairCommand::describe).toList();
-        if (!failures.isEmpty()) {
-            failures.addAll(lines);
-            throw new CliFailure("CORRUPT_LOG", String.join("\n", failures));
-        }
-        return Result.of(
-                repaired, out -> out.println(lines.isEmpty() ? "no log needs a repair" : String.join("\n", lines)));
+        return Result.of(repaired, out -> {
+                    lines.forEach(out::println);
+                    if (lines.isEmpty() && failures.isEmpty()) {
+                        out.println("no log needs a repair");
+                    }
+                })
+                .then(() -> {
+                    if (!failures.isEmpty()) {
+                        throw new CliFailure("CORRUPT_LOG", String.join("; ", failures));
+                    }
+                });
     }
 
     private static String describe(RepairedLog log) {

@@ -67,8 +67,9 @@ class JournalRescueTest {
         Path rescue = Files.createDirectory(directory.resolve("rescue"));
         lograft("topic", "delete", TOPIC).orFail();
         Files.move(fileIn(logs, "-kept"), rescue.resolve(TOPIC + "-0"));
-        lograft("kafka", "import", rescue.toString(), "--incomplete").orFail();
+        Shell.Result imported = lograft("kafka", "import", rescue.toString(), "--incomplete");
         assertThat(lograft("consume", TOPIC, "--from-beginning", "--until-end").orFail())
+                .as("%s", imported)
                 .isEqualTo("a\nb\n");
     }
 

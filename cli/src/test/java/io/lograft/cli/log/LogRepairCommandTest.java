@@ -1,0 +1,53 @@
+package io.lograft.cli.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.dump.SampleDirectory;
+import io.lograft.cli.Main;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LogRepairCommandTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void repairsACutSegmentOnceAndNamesWhatItCannotRepair() throws IOException {
+        SampleDirectory.write(root.toFile());
+        Path segment;
+        try (Stream<Path> files = Files.walk(root)) {
+            segment = files.filter(file ->
+                            file.toString().endsWith(".log") && file.toFile().length() > 0)
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+        Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), (int) Files.size(segment) - 1));
+        String partition = segment.getParent().toString();
+
+        assertThat(run(0, "log", "repair", partition)).contains("ends at offset", ".1-kept", "--unclean");
+        run(0, "log", "dump", "--verify", partition);
+        assertThat(run(0, "log", "repair", root.toString())).isEqualTo("no log needs a repair\n");
+        assertThat(run(2, "log", "repair", segment.toString())).contains("neither a log directory");
+
+        Files.delete(segment.resolveSibling("partition.metadata"));
+        assertThat(run(1, "log", "repair", partition)).contains("cannot be repaired");
+    }
+
+    private static String run(int status, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        int actual = Main.run(arguments, Map.of(), out, new PrintStream(out, true, StandardCharsets.UTF_8));
+        String printed = out.toString(StandardCharsets.UTF_8);
+        assertThat(actual).as(printed).isEqualTo(status);
+        return printed;
+    }
+}
