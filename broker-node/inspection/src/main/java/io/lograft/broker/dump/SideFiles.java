@@ -92,6 +92,7 @@ final class SideFiles {
                             "boot-id",
                             "failed-boot-id",
                             "lost-producers",
+                            "other-disks",
                             "broker.pid" -> true;
                     default -> false;
                 };
