@@ -27,12 +27,14 @@ final class CutOffVerdict {
      * @param hasController the answer of each broker that gave one, including this broker
      */
     record Survey(List<BrokerId> voters, List<BrokerId> servers, Map<BrokerId, Boolean> hasController) {
+        /** A few silent brokers could not take over. If they are dead, all others would send their clients away. */
         boolean mayOthersServeBetter() {
-            long silentVoterCount =
-                    voters.stream().filter(id -> !hasController.containsKey(id)).count();
             return hasController.containsValue(true)
-                    || (silentVoterCount > voters.size() / 2
-                            && !hasController.keySet().containsAll(servers));
+                    || (silentCount(voters) > voters.size() / 2 && silentCount(servers) > servers.size() / 3);
+        }
+
+        private long silentCount(List<BrokerId> brokers) {
+            return brokers.stream().filter(id -> !hasController.containsKey(id)).count();
         }
     }
 

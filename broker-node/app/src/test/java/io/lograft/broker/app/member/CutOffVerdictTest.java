@@ -36,6 +36,17 @@ class CutOffVerdictTest {
     }
 
     @Test
+    void aLostQuorumAndAFewDeadBrokersDoNotCloseAllOthers() {
+        assertThat(survey(List.of(4, 5, 6), Map.of(4, false, 5, false)).mayOthersServeBetter())
+                .as("all dedicated controllers and one broker are down")
+                .isFalse();
+        assertThat(survey(List.of(1, 2, 3, 4, 5, 6), Map.of(3, false, 4, false, 5, false, 6, false))
+                        .mayOthersServeBetter())
+                .as("two voters among six brokers are down")
+                .isFalse();
+    }
+
+    @Test
     void theEndOfAnElectionCutsNoBrokerOff() {
         CutOffVerdict.Survey electing = survey(List.of(1, 2), Map.of(1, false, 2, false));
         assertThat(after(ALONE, electing, ALONE).isCutOff()).isFalse();
