@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Runs tasks one after the other: those that other threads send, and timers. Objects that belong to a loop need no
- * locks. A loop has a thread of its own, or a {@link SharedThread}.
+ * locks. A loop has a thread of its own, or is a {@link SharedLoop}.
  *
  * <p>Tasks must not block on network, fsync or another loop. A task that throws means that one of our invariants is
  * broken: the loop gives the throwable to the fatal handler, which is expected to end the process, and stops.
@@ -36,7 +36,8 @@ public final class EventLoop implements Executor, AutoCloseable {
     /** Out of the mailbox, and not run yet. */
     private ArrayDeque<Runnable> taken = new ArrayDeque<>();
 
-    private long timerCount;
+    private Executor output = Runnable::run;
+ private long timerCount;
     /** Null unless {@link #whileBusy} has named one. */
     private Runnable urgent;
 
@@ -72,11 +73,12 @@ public final class EventLoop implements Executor, AutoCloseable {
 
     /** Runs the waiting tasks and due timers of a loop without a thread; returns the time until it has to run again. */
     public long runBatch() {
-        return runFor(Integer.MAX_VALUE);
+        return runFor(Integer.MAX_VALUE, Runnable::run);
     }
 
     /** The same, but the batch ends early once it has taken so long. Its other tasks are the next batch. */
-    long runFor(long msMax) {
+    long runFor(long msMax, Executor outputOfBatch) {
+ output = outputOfBatch;
         thread = Thread.currentThread();
         try {
             boolean isRest = !taken.isEmpty();
@@ -133,6 +135,14 @@ public final class EventLoop implements Executor, AutoCloseable {
      */
     public void afterEachBatch(Runnable work) {
         execute(() -> afterBatch.add(work));
+    }
+
+    /**
+     * Runs a task that sends collected output, once the other loops that are due on this thread have added theirs. It may
+     * run at once, and on any thread. For the work of {@link #afterEachBatch}.
+     */
+    public void sendTogether(Runnable flush) {
+        output.execute(flush);
     }
 
     /**

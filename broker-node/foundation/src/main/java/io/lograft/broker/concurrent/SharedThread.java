@@ -1,105 +1,109 @@
 package io.lograft.broker.concurrent;
 
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
+import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * Runs an {@link EventLoop} on a network thread. A message that arrives there reaches the loop without waking a thread,
- * and so does the loop's answer on its way out. The loop and the sockets take turns. Safe for use by several threads.
+ * A network thread that also runs loops. In one pass it gives each due loop a turn, and then sends what all of them have
+ * collected. The passes and the sockets take turns. Safe for use by several threads.
  */
-final class SharedThread implements AutoCloseable {
-    /** After so long, a turn begins no further task. */
+final class SharedThread {
+    /** After so long, a turn begins no further task, and a pass no further turn. */
     static final long TURN_MS = 10;
 
+    /** A thread that has not finished a pass within this time probably waits for a disk. */
+    static final long STUCK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long IDLE = Long.MIN_VALUE;
+
     private final ScheduledExecutorService thread;
+    private final LongSupplier nowNs;
     private final Consumer<Throwable> fatalHandler;
-    private final EventLoop loop;
-    private final Runnable turn = this::turn;
-    /** Those that no turn has served yet. While there is any, exactly one turn is due or running, until the end. */
-    private final AtomicInteger wakeUps = new AtomicInteger();
+    private final Runnable pass = this::pass;
+    private final Queue<SharedLoop> due = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> output = new ConcurrentLinkedQueue<>();
+    private final AtomicLong busyNs = new AtomicLong();
 
-    private final CountDownLatch ended = new CountDownLatch(1);
-    // Owned by the thread.
-    private Future<?> alarm;
-    private long alarmMs = Long.MAX_VALUE;
+    /** When the pass that is due or running was asked for. */
+    private final AtomicLong askedNs = new AtomicLong(IDLE);
 
-    /** The thread must run until this is closed. */
-    SharedThread(String name, Clock clock, int tasksMax, ScheduledExecutorService thread, Consumer<Throwable> fatal) {
+    SharedThread(ScheduledExecutorService thread, LongSupplier nowNs, Consumer<Throwable> fatalHandler) {
         this.thread = thread;
-        this.fatalHandler = fatal;
-        this.loop = new EventLoop(name, clock, new BoundedMailbox(tasksMax), this::wake);
+        this.nowNs = nowNs;
+        this.fatalHandler = fatalHandler;
     }
 
-    EventLoop loop() {
-        return loop;
-    }
-
-    private void wake() {
-        if (wakeUps.getAndIncrement() == 0) {
-            thread.execute(turn);
+    void add(SharedLoop loop) {
+        due.add(loop);
+        if (asksForPass()) {
+            thread.execute(pass);
         }
     }
 
-    private void turn() {
-        int served = wakeUps.get();
-        long waitMs;
-        try {
-            waitMs = loop.runFor(TURN_MS);
-        } catch (Throwable broken) {
-            end();
-            fatalHandler.accept(broken);
-            return;
+    /** For a loop in its turn on this thread. */
+    void atEndOfPass(Runnable task) {
+        output.add(task);
+    }
+
+    Future<?> schedule(long delayMs, Runnable task) {
+        return thread.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    private boolean asksForPass() {
+        return askedNs.get() == IDLE && askedNs.compareAndSet(IDLE, nowNs.getAsLong());
+    }
+
+    private void pass() {
+        long startNs = nowNs.getAsLong();
+        long nsMax = TimeUnit.MILLISECONDS.toNanos(TURN_MS);
+        for (int left = due.size(); left > 0 && nowNs.getAsLong() - startNs < nsMax; left--) {
+            SharedLoop loop = due.poll();
+            if (loop != null) {
+                loop.turn(this);
+            }
         }
-        if (loop.isDone()) {
-            end();
-        } else if (waitMs == 0 || wakeUps.addAndGet(-served) > 0) {
+        sendOutput();
+        busyNs.addAndGet(nowNs.getAsLong() - startNs);
+        askedNs.set(IDLE);
+        if (!due.isEmpty() && asksForPass()) {
             // Netty reads its sockets before a task that is scheduled, but not before one that is executed.
-            thread.schedule(turn, 0, TimeUnit.MILLISECONDS);
-        } else {
-            setAlarm(waitMs);
+            schedule(0, pass);
         }
     }
 
-    private void setAlarm(long waitMs) {
-        long dueMs = loop.clock().nowMs() + waitMs;
-        if (dueMs < alarmMs) {
-            cancelAlarm();
-            alarmMs = dueMs;
-            alarm = thread.schedule(this::ring, waitMs, TimeUnit.MILLISECONDS);
+    private void sendOutput() {
+        for (Runnable task = output.poll(); task != null; task = output.poll()) {
+            try {
+                task.run();
+            } catch (Throwable broken) {
+                fatalHandler.accept(broken);
+            }
         }
     }
 
-    private void cancelAlarm() {
-        if (alarm != null) {
-            alarm.cancel(false);
+    /** The time of its passes since this was asked last. */
+    long takeBusyNs() {
+        return busyNs.getAndSet(0);
+    }
+
+    boolean isStuck(long atNs) {
+        long sinceNs = askedNs.get();
+        return sinceNs != IDLE && atNs - sinceNs >= STUCK_NS;
+    }
+
+    /** Hands over the loops and the output that wait here. */
+    void leaveWorkTo(SharedThread other) {
+        if (!output.isEmpty()) {
+            other.thread.execute(this::sendOutput);
         }
-    }
-
-    private void ring() {
-        alarm = null;
-        alarmMs = Long.MAX_VALUE;
-        wake();
-    }
-
-    private void end() {
-        loop.close();
-        cancelAlarm();
-        ended.countDown();
-    }
-
-    /** Lets the tasks that wait be done, for up to five seconds. The thread goes on with its other work. */
-    @Override
-    public void close() {
-        loop.close();
-        wake();
-        try {
-            var unused = ended.await(5, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        for (SharedLoop loop = due.poll(); loop != null; loop = due.poll()) {
+            other.add(loop);
         }
     }
 }

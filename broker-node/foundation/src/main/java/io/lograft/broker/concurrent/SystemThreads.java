@@ -11,10 +11,9 @@ import java.util.function.Consumer;
 public final class SystemThreads implements ThreadSource, AutoCloseable {
     private static final int LOOP_TASKS_MAX = 20_000;
 
-    private final List<ScheduledExecutorService> networkThreads;
+    private final LoopScheduler scheduler;
     private final Consumer<Throwable> fatal;
     private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
-    private final List<SharedThread> sharedThreads = new CopyOnWriteArrayList<>();
     private final List<Workers> pools = new CopyOnWriteArrayList<>();
 
     /** {@code fatal} gets the throwable of a task, and is expected to end the process. */
@@ -24,7 +23,7 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
 
     /** The same, with threads for {@link #networkLoops}. They must run until this is closed. */
     public SystemThreads(List<ScheduledExecutorService> networkThreads, Consumer<Throwable> fatal) {
-        this.networkThreads = List.copyOf(networkThreads);
+        this.scheduler = new LoopScheduler(networkThreads, System::nanoTime, fatal);
         this.fatal = fatal;
     }
 
@@ -35,21 +34,13 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
         return loop;
     }
 
-    /** Each network thread runs one of the loops. Any further loops get threads of their own. */
-    @Override
-    public EventLoopGroup networkLoops(String name, int count, Clock clock) {
-        Iterator<ScheduledExecutorService> free = networkThreads.iterator();
-        return new EventLoopGroup(
-                name, count, numbered -> free.hasNext() ? loopOn(free.next(), numbered, clock) : loop(numbered, clock));
-    }
+    /** Without network threads, the loops get threads of their own. */
+@Override
+public EventLoopGroup networkLoops(String name, int count, Clock clock) {
+return scheduler.hasThreads() ? new EventLoopGroup(name, count, numbered -> scheduler.newLoop(numbered, clock, LOOP_TASKS_MAX).loop()) : loops(name, count, clock);
+}
 
-    private EventLoop loopOn(ScheduledExecutorService thread, String name, Clock clock) {
-        SharedThread shared = new SharedThread(name, clock, LOOP_TASKS_MAX, thread, fatal);
-        sharedThreads.add(shared);
-        return shared.loop();
-    }
-
-    @Override
+@Override
     public Executor workers(String name, int count) {
         Workers pool = new Workers(name, count, fatal);
         pools.add(pool);
@@ -62,7 +53,7 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
     @Override
     public void close() {
         loops.forEach(EventLoop::close);
-        sharedThreads.forEach(SharedThread::close);
+        scheduler.close();
         pools.forEach(Workers::close);
     }
 }

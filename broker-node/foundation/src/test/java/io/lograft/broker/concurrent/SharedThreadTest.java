@@ -22,8 +22,8 @@ class SharedThreadTest {
         network.shutdownNow();
     }
 
-    private SharedThread shared(Clock clock) {
-        return new SharedThread("test", clock, 100, network, fatal::complete);
+    private SharedLoop shared(Clock clock) {
+        return new LoopScheduler(List.of(network), () -> 0, fatal::complete).newLoop("test", clock, 100);
     }
 
     private static <T> T soon(CompletableFuture<T> result) throws Exception {
@@ -32,7 +32,7 @@ class SharedThreadTest {
 
     @Test
     void runsTheLoopOnTheNetworkThread() throws Exception {
-        try (SharedThread shared = shared(Clock.SYSTEM)) {
+        try (SharedLoop shared = shared(Clock.SYSTEM)) {
             EventLoop loop = shared.loop();
             assertThat(soon(CompletableFuture.supplyAsync(Thread::currentThread, loop)))
                     .isSameAs(soon(CompletableFuture.supplyAsync(Thread::currentThread, network)));
@@ -46,7 +46,7 @@ class SharedThreadTest {
     @Test
     void losesNoTaskOfManySendersAndKeepsTheOrderOfEach() throws Exception {
         List<List<Integer>> seen = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        try (SharedThread shared = shared(Clock.SYSTEM)) {
+        try (SharedLoop shared = shared(Clock.SYSTEM)) {
             List<Thread> senders = seen.stream()
                     .map(own -> Thread.ofPlatform()
                             .start(() -> IntStream.range(0, 20_000)
@@ -62,7 +62,7 @@ class SharedThreadTest {
     @Test
     void runsATimerThatIsDueBeforeAnOlderOne() throws Exception {
         CompletableFuture<String> first = new CompletableFuture<>();
-        try (SharedThread shared = shared(Clock.SYSTEM)) {
+        try (SharedLoop shared = shared(Clock.SYSTEM)) {
             shared.loop().schedule(600_000, () -> first.complete("older"));
             soon(CompletableFuture.runAsync(() -> {}, shared.loop()));
             shared.loop().schedule(5, () -> first.complete("sooner"));
@@ -75,7 +75,7 @@ class SharedThreadTest {
         AtomicLong nowMs = new AtomicLong();
         Clock clock = new ManualClock(nowMs);
         List<String> seen = new ArrayList<>();
-        try (SharedThread shared = shared(clock)) {
+        try (SharedLoop shared = shared(clock)) {
             Runnable sendBatch = () -> {
                 shared.loop().afterEachBatch(() -> seen.add("end"));
                 shared.loop().execute(() -> {
@@ -99,7 +99,7 @@ class SharedThreadTest {
     @Test
     void aTaskThatThrowsEndsTheLoopButNotTheThread() throws Exception {
         IllegalStateException broken = new IllegalStateException("broken");
-        try (SharedThread shared = shared(Clock.SYSTEM)) {
+        try (SharedLoop shared = shared(Clock.SYSTEM)) {
             shared.loop().execute(() -> {
                 throw broken;
             });
@@ -112,7 +112,7 @@ class SharedThreadTest {
 
     @Test
     void dropsTasksOnceItIsClosedAndItsThreadHasEnded() {
-        SharedThread shared = shared(Clock.SYSTEM);
+        SharedLoop shared = shared(Clock.SYSTEM);
         shared.close();
         network.shutdownNow();
         shared.loop().execute(() -> fatal.complete(new AssertionError("it ran")));

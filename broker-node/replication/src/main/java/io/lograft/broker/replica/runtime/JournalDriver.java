@@ -71,10 +71,12 @@ public final class JournalDriver {
 
     // ---- rounds
 
-    void submit(List<Round> rounds) {
-        synchronized (this) {
-            waiting.addAll(rounds);
-            if (isWriting) {
+    synchronized void add(List<Round> rounds) {
+waiting.addAll(rounds);
+}
+
+/** Begins a block with the added rounds, unless one is being written. */
+void startIfNeeded() { synchronized (this) { if (isWriting || waiting.isEmpty()) {
                 return;
             }
             isWriting = true;

@@ -78,11 +78,12 @@ public final class LoopContext {
             spare = ending;
         }
         if (!journalRounds.isEmpty()) {
-            journal.submit(journalRounds);
+            journal.add(journalRounds);
+ loop.sendTogether(journal::startIfNeeded);
             journalRounds.clear();
         }
         if (!touchedStreams.isEmpty()) {
-            touchedStreams.forEach(Flushable::flush);
+            touchedStreams.forEach(stream -> loop.sendTogether(stream::flush));
             touchedStreams.clear();
         }
     }

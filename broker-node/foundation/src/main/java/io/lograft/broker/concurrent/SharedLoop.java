@@ -1,0 +1,110 @@
+package io.lograft.broker.concurrent;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * An {@link EventLoop} that takes its turns on {@link SharedThread}s, on one at a time. Each turn sees all that the turn
+ * before it has done. Safe for use by several threads.
+ */
+final class SharedLoop implements AutoCloseable {
+    private final LoopScheduler scheduler;
+    private final Consumer<Throwable> fatalHandler;
+    private final EventLoop loop;
+    private final int number;
+
+    /** Those that no turn has served yet. While there is any, exactly one turn is due or running, until the end. */
+    private final AtomicInteger wakeUps = new AtomicInteger();
+
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean needsAlarm = true;
+
+    // Owned by the turn.
+    private Future<?> alarm;
+    private long alarmMs;
+
+    SharedLoop(String name, Clock clock, BoundedMailbox mailbox, LoopScheduler scheduler, int number) {
+        this.scheduler = scheduler;
+        this.fatalHandler = scheduler.fatalHandler();
+        this.number = number;
+        this.loop = new EventLoop(name, clock, mailbox, this::wake);
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    private void wake() {
+        scheduler.reviewIfDue();
+        if (wakeUps.getAndIncrement() == 0) {
+            scheduler.threadFor(number).add(this);
+        }
+    }
+
+    void turn(SharedThread thread) {
+        int served = wakeUps.get();
+        long waitMs;
+        try {
+            waitMs = loop.runFor(SharedThread.TURN_MS, thread::atEndOfPass);
+        } catch (Throwable broken) {
+            end(thread);
+            fatalHandler.accept(broken);
+            return;
+        }
+        if (loop.isDone()) {
+            end(thread);
+            return;
+        }
+        if (waitMs > 0) {
+            setAlarm(thread, waitMs);
+        }
+        // Once no wake-up is left, another thread may begin the next turn.
+        if (waitMs == 0 || wakeUps.addAndGet(-served) > 0) {
+            scheduler.reviewIfDue();
+            scheduler.threadFor(number).add(this);
+        }
+    }
+
+    private void setAlarm(SharedThread thread, long waitMs) {
+        long dueMs = loop.clock().nowMs() + waitMs;
+        if (needsAlarm || dueMs < alarmMs) {
+            cancelAlarm();
+            needsAlarm = false;
+            alarmMs = dueMs;
+            alarm = thread.schedule(waitMs, this::ring);
+        }
+    }
+
+    private void cancelAlarm() {
+        if (alarm != null) {
+            alarm.cancel(false);
+        }
+    }
+
+    /** Has the loop run its due timers, and set a new alarm. */
+    void ring() {
+        needsAlarm = true;
+        wake();
+    }
+
+    private void end(SharedThread thread) {
+        loop.close();
+        cancelAlarm();
+        thread.atEndOfPass(ended::countDown);
+    }
+
+    /** Lets the tasks that wait be done, for up to five seconds. The threads go on with their other work. */
+    @Override
+    public void close() {
+        loop.close();
+        wake();
+        try {
+            var unused = ended.await(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
