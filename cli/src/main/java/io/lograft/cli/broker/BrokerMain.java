@@ -237,7 +237,7 @@ public final class BrokerMain {
                 BrokerNode.version(),
                 config.brokerId(),
                 changes.isEmpty() ? "none" : changes);
-        log.info("{}", Resources.ofThisProcess().describe());
+        log.info("{}", Resources.ofThisProcess(config.network().threadsPerPool()).describe());
         reading.notes().forEach(log::warn);
     }
 

@@ -225,6 +225,22 @@ class LauncherTest {
                 .isEqualTo("-Xms32m " + expected + "\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "8, 15800, LOGRAFT_HEAP_OPTS, -Xmx6g, -XX:+UseG1GC",
+        "8, 15800, LOGRAFT_JAVA_OPTS, -XX:MaxHeapSize=6442450944, -XX:+UseG1GC",
+        "8, 8000, LOGRAFT_HEAP_OPTS, -XX:MaxRAMPercentage=50.0, -XX:+UseG1GC",
+        "8, 15800, LOGRAFT_HEAP_OPTS, -Xms1g, -XX:+UseG1GC",
+        "8, 15800, LOGRAFT_HEAP_OPTS, -Xmx1.5g, -XX:+UseSerialGC",
+        "16, 65536, LOGRAFT_HEAP_OPTS, -Xmx6g -Xmx1024M, -XX:+UseSerialGC",
+        "64, 2048, LOGRAFT_HEAP_OPTS, '', -XX:+UseSerialGC -XX:ActiveProcessorCount=8"
+    })
+    void collectorAndCoresFitTheRealHeap(String cores, String memoryMib, String variable, String value, String expected) throws Exception {
+        String line = ". bin/jvm-options; options_for $0 $1; echo $collector_option $cores_option";
+        assertThat(Shell.inRoot().with(variable, value).run(TIMEOUT, "sh", "-c", line, cores, memoryMib).orFail())
+                .isEqualTo(expected + "\n");
+    }
+
     @Test
     void theLimitsOfAContainerCountWhereTheyAreBelowTheMachine() throws Exception {
         Files.writeString(directory.resolve("cpu.max"), "50000 100000\n");

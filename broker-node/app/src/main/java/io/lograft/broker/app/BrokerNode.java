@@ -84,8 +84,6 @@ import org.slf4j.LoggerFactory;
 public final class BrokerNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
     private static final String LOOPBACK = "127.0.0.1";
-    private static final int LOOPS = Resources.ofThisProcess().loops();
-    private static final int WRITE_LOOPS = Resources.ofThisProcess().writeLoops();
 
     private static final long DRAIN_MS_MAX = 10_000;
     private static final long HAND_OVER_MS_MAX = 3_000;
@@ -94,6 +92,7 @@ public final class BrokerNode implements AutoCloseable {
     private static final long RESERVE_LOOK_MS = 500;
 
     private final BrokerConfig config;
+private final Resources resources;
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final NodeSecurity security;
     private final GrpcTransport transport;
@@ -181,7 +180,8 @@ public final class BrokerNode implements AutoCloseable {
 
     private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
         config = reading.config();
-        security = new NodeSecurity(config, this::image, WRITE_LOOPS, fatal);
+resources = Resources.ofThisProcess(config.network().threadsPerPool());
+        security = new NodeSecurity(config, this::image, resources.writeLoops(), fatal);
         transport = security.transport();
         BudgetMeters.register(
                 metrics,
@@ -199,13 +199,13 @@ public final class BrokerNode implements AutoCloseable {
                 DirectoryLayout.quorum(config).dir(), config.metadata().voters());
         votersWriter = systemThreads.workers("known-voters", 1);
         member = new ClusterMember(
-                ClusterMemberSettings.of(config, WRITE_LOOPS, storages, this::ownListener, rememberedVoters.all()),
+                ClusterMemberSettings.of(config, resources.writeLoops(), storages, this::ownListener, rememberedVoters.all()),
                 new ClusterMember.Environment(
                         systemThreads, Clock.SYSTEM, transport, storages, metrics, this::votersKnown, fatal),
                 ClusterMember.Interceptors.NONE);
         session = member.session();
         metadataLoop = member.loop();
-        fetchLoops = systemThreads.loops("fetch", LOOPS, member.clocks());
+        fetchLoops = systemThreads.loops("fetch", resources.loops(), member.clocks());
         compactors = compactors(fatal);
         remote = new RemoteStorage(config, member, systemThreads, metrics);
         controller = controllerNode(fatal);
@@ -237,8 +237,8 @@ public final class BrokerNode implements AutoCloseable {
         NodeServices.Threads threads = new NodeServices.Threads(
                 metadataLoop,
                 fetchLoops,
-                systemThreads.loops("codec", LOOPS, member.clocks()),
-                systemThreads.loops("queue", LOOPS, member.clocks()));
+                systemThreads.loops("codec", resources.loops(), member.clocks()),
+                systemThreads.loops("queue", resources.loops(), member.clocks()));
 
         sharedServices = SharedServices.of(serviceParts, threads, remote.reads(), this::schemaValidation);
         schemas = new NodeRegistry(
@@ -309,7 +309,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /** The coordinators of groups and of transactions share their loops. */
     private TransactionCoordinators.Local coordinating() {
-        EventLoopGroup loops = systemThreads.loops("group", LOOPS, member.clocks());
+        EventLoopGroup loops = systemThreads.loops("group", resources.loops(), member.clocks());
         return new TransactionCoordinators.Local(
                 member.registry(), member.coordinatorPort(), groupCoordinators(loops), loops, member.clocks()::isSound);
     }

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import java.util.Optional;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.model.BrokerId;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param external where clients outside the brokers' network reach the gRPC listener of each broker
  * @param kafka for clients that speak Kafka's protocol
  * @param connections the limits at these listeners
+ * @param threadsPerPool empty if the cores and the heap decide
  */
 public record NetworkConfig(
         HostPort grpc,
@@ -22,7 +24,7 @@ public record NetworkConfig(
         HostPort advertised,
         Map<BrokerId, HostPort> external,
         KafkaConfig kafka,
-        ConnectionConfig connections) {
+        ConnectionConfig connections, Optional<Integer> threadsPerPool) {
     public NetworkConfig {
         external = Map.copyOf(external);
         if (advertised.host().isEmpty()) {
@@ -32,6 +34,6 @@ public record NetworkConfig(
 
     /** Without Kafka's protocol. */
     public NetworkConfig(HostPort grpc, HostPort raft, HostPort http, HostPort advertised) {
-        this(grpc, raft, http, advertised, Map.of(), KafkaConfig.NONE, ConnectionConfig.DEFAULT);
+        this(grpc, raft, http, advertised, Map.of(), KafkaConfig.NONE, ConnectionConfig.DEFAULT, Optional.empty());
     }
 }

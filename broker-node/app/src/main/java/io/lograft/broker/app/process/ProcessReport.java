@@ -1,5 +1,6 @@
 package io.lograft.broker.app.process;
 
+import java.util.Optional;
 import java.lang.management.ManagementFactory;
 import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadInfo;
@@ -25,7 +26,7 @@ public final class ProcessReport {
                 Stream.of("os.name", "os.version", "os.arch")
                         .map(System::getProperty)
                         .collect(Collectors.joining(" ")),
-                Resources.ofThisProcess().describe(),
+                Resources.ofThisProcess(Optional.empty()).describeMachine(),
                 "");
     }
 

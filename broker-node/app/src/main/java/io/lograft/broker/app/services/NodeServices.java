@@ -151,7 +151,7 @@ public final class NodeServices {
         FencingHistory fencing = new FencingHistory();
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
-        long heapBytesMax = Resources.ofThisProcess().heapBytesMax();
+        long heapBytesMax = Runtime.getRuntime().maxMemory();
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
