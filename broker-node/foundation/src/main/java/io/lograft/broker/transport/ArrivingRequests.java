@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.lograft.client.transport.LinkWindows;
 import io.grpc.Status;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Pool;
@@ -58,6 +59,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     private Pool.Lease calls;
     private Pool.Lease ordinary;
     private Pool.Lease large;
+private LinkWindows windows;
     private boolean isLookDue;
     private boolean hasLargeFrames;
 
@@ -73,6 +75,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     static void watch(Http2ConnectionHandler http2, ConnectionAdmission admission, Duration lookInterval) {
         ArrivingRequests requests = new ArrivingRequests(http2, admission, lookInterval);
         http2.decoder().frameListener(requests);
+requests.windows = LinkWindows.watch(http2, admission.windows().ofConnection(() -> requests.permit.tenant()));
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
@@ -172,7 +175,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
 
     /** Brings the leases up to date. A request that is read as it comes changes nothing, and takes no lock. */
     private void charge(Http2Stream stream, Call call) throws Http2Exception {
-        long ordinaryBytes = call.progress.ordinaryBytes();
+        long ordinaryBytes = Math.max(0, call.progress.ordinaryBytes() - windows.heldBytes(stream));
         long largeBytes = call.progress.largeBytes();
         if (call.isOver || (ordinaryBytes == call.ordinaryBytes && largeBytes == call.largeBytes)) {
             return;

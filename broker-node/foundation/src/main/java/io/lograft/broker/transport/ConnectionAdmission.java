@@ -39,6 +39,7 @@ public final class ConnectionAdmission {
     private final Budgets budgets;
     private final Optional<Duration> signInTime;
     private final AcceptPace pace;
+private final WindowMemory windows = new WindowMemory();
     /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
     private final Semaphore largeFrames =
             new Semaphore((int) (MemoryUse.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
@@ -84,6 +85,8 @@ public final class ConnectionAdmission {
     public Budgets budgets() {
         return budgets;
     }
+
+WindowMemory windows() { return windows; }
 
     Semaphore largeFrames() {
         return largeFrames;

@@ -1,5 +1,6 @@
 package io.lograft.broker.transport;
 
+import io.lograft.client.transport.LinkWindows;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -245,16 +246,22 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
      */
     @Override
     public ManagedChannel channel(String host, int port) {
-        return channel(host, port, eventLoops);
+        return channel(host, port, eventLoops, LinkWindows.Memory.UNBOUNDED);
+}
+
+@Override
+public Dialer forRelays() {
+LinkWindows.Memory memory = admission.windows().ofRelays(admission.budgets().relayedResponses(), eventLoops);
+return (host, port) -> channel(host, port, eventLoops, memory);
     }
 
     @Override
     public Dialer undisturbed() {
-        return (host, port) -> channel(host, port, heartbeatLoop);
+        return (host, port) -> channel(host, port, heartbeatLoop, LinkWindows.Memory.UNBOUNDED);
     }
 
-    private ManagedChannel channel(String host, int port, EventLoopGroup threads) {
-        return dialling.apply(Http2Tuning.applyTo(HostChannels.to(host, port), sockets))
+    private ManagedChannel channel(String host, int port, EventLoopGroup threads, LinkWindows.Memory memory) {
+        return dialling.apply(Http2Tuning.applyTo(HostChannels.to(host, port), sockets, memory))
                 .eventLoopGroup(threads)
                 .withOption(ChannelOption.ALLOCATOR, BUFFERS)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

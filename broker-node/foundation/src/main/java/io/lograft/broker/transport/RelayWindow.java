@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * The memory of one relayed stream whose client does not read. The other broker goes on sending until HTTP/2's window is
- * full. gRPC does not tell how much has come, so the whole window counts. Safe for use by several threads.
+ * full. gRPC does not tell how much has come, so the whole first window counts. {@link WindowMemory} covers its growth.
+ * Safe for use by several threads.
  */
 final class RelayWindow {
     /** Every large message makes its stream wait for a moment, also if the client reads at once. */

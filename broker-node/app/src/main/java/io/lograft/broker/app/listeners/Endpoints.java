@@ -74,7 +74,7 @@ public final class Endpoints implements AutoCloseable {
         this.network = network;
         this.security = security;
         this.services = List.copyOf(services);
-        this.relays = peers.separate();
+        this.relays = peers.forRelays();
         this.metrics = metrics;
         this.readiness = readiness;
         this.httpThreads = new ThreadPerTask("http", fatal);
