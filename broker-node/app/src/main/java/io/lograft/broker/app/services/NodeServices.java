@@ -152,6 +152,8 @@ public final class NodeServices {
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
         long heapBytesMax = Runtime.getRuntime().maxMemory();
+ProduceBacklog backlog = new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax);
+backlog.watchStallsOn(threads.metadata());
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
@@ -162,7 +164,7 @@ public final class NodeServices {
                                 shared.intakes(),
                                 parts.facts(),
                                 shared.limits(),
-                                new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax)),
+                                backlog),
                         shared.producerIds()),
                 new FetchServiceApi(
                         new FetchSession.Environment(

@@ -1,18 +1,20 @@
 package io.lograft.broker.api.produce;
 
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.concurrent.FifoByteBudget;
 
 /**
  * Meets overload: bounds the unanswered batches of all gRPC produce streams of a broker, as {@code FrameMemory} does for
  * Kafka's protocol. Followers have to fetch within their lag time what a leader has appended; so beyond a short backlog
- * requests wait for their turn before they are appended, and beyond a long queue they are refused. Batches of a stalled
- * partition keep their room until they are answered. Safe for use by several threads.
+ * requests wait for their turn before they are appended, and beyond a long queue they are refused. Batches of {@link
+ * StalledPartitions} leave the backlog early. Safe for use by several threads.
  */
 public final class ProduceBacklog {
     /** A stream with no more than this unanswered has room of its own, and does not queue behind others' full buffers. */
     static final int MODEST_BYTES_MAX = 64 << 10;
 
+private static final long LOOK_MS = 250;
     private static final int ORDINARY_PER_MODEST = 4;
 
     /** What becomes of a request. Exactly one method is called. */
@@ -30,6 +32,7 @@ public final class ProduceBacklog {
     private final FifoByteBudget ordinary;
     private final FifoByteBudget modest;
     private final FifoByteBudget queue;
+private final StalledPartitions stalled;
 
     public ProduceBacklog(long streamBytesMax, long heapBytesMax) {
         // One stream alone is to fill only half of the room.
@@ -38,7 +41,18 @@ public final class ProduceBacklog {
         this.streamBytesMax = Math.min(streamBytesMax, ordinaryBytesMax / 2);
         this.ordinary = new FifoByteBudget(2 * this.streamBytesMax);
         this.modest = new FifoByteBudget(2 * this.streamBytesMax / ORDINARY_PER_MODEST);
-        this.queue = new FifoByteBudget(MemoryUse.PRODUCE_WAITING.bytesOf(heapBytesMax));
+        long queueBytesMax = MemoryUse.PRODUCE_WAITING.bytesOf(heapBytesMax);
+this.queue = new FifoByteBudget(queueBytesMax);
+this.stalled = new StalledPartitions(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
+}
+
+/** Looks for stalled partitions from now on. No disk may hold up this loop. */
+public void watchStallsOn(EventLoop loop) {
+loop.scheduleEvery(LOOK_MS, stalled::look);
+}
+
+StalledPartitions stalled() {
+return stalled;
     }
 
     /** No more is to be read from a stream with so many unanswered bytes. */

@@ -1,5 +1,6 @@
 package io.lograft.broker.api.produce;
 
+import java.util.function.Consumer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -122,16 +123,41 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         }
     }
 
-    private void accept(ProduceBatch request, FifoByteBudget budget) {
-        int size = request.getRecords().size();
-        ProduceIntake.Reply answer = answerTo(request);
-        ProduceIntake.Reply reply = (outcome, appendTimeMs) -> {
-            budget.release(size);
-            answer.complete(outcome, appendTimeMs);
-        };
-        try {
-            partitionOf(request, reply)
-                    .ifPresent(partition -> intake.accept(batchOf(request, partition), caller, reply));
+private void accept(ProduceBatch request, FifoByteBudget budget) {
+int size = request.getRecords().size();
+Runnable release = () -> {
+budget.release(size);
+released(size);
+};
+ProduceIntake.Reply reply = answerTo(request, outcome -> release.run());
+partitionOf(request, reply).ifPresent(partition -> {
+if (acks(request) == RequiredAcks.ALL) {
+acceptUnlessStalled(request, partition, release);
+} else {
+handOver(request, partition, reply);
+}
+});
+}
+
+private void acceptUnlessStalled(ProduceBatch request, PartitionId partition, Runnable release) {
+var pending = new StalledPartitions.PendingBatch(partition, request.getRecords().size(), () -> {
+release.run();
+resume();
+});
+if (!backlog.stalled().tryAdd(pending)) {
+intake.refuseAsBusy(partition, "the partition commits nothing, and too many batches wait for it", answerTo(request, outcome -> release.run()));
+return;
+}
+handOver(request, partition, answerTo(request, outcome -> {
+if (backlog.stalled().answered(pending, outcome)) {
+release.run();
+}
+}));
+}
+
+private void handOver(ProduceBatch request, PartitionId partition, ProduceIntake.Reply reply) {
+try {
+intake.accept(batchOf(request, partition), caller, reply);
         } catch (RuntimeException failed) {
             // Nothing that a client sends may keep the room, or end a loop that others share.
             LOG.error("a produced batch could not be checked", failed);
@@ -154,18 +180,17 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
     }
 
     private void refuse(ProduceBatch request) {
-        ProduceIntake.Reply reply = answerTo(request);
+        ProduceIntake.Reply reply = answerTo(request, outcome -> released(request.getRecords().size()));
         partitionOf(request, reply)
                 .ifPresent(partition ->
                         intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
     }
 
     /** Does not keep the request, whose records the partition lets go once they are written. */
-    private ProduceIntake.Reply answerTo(ProduceBatch request) {
+    private ProduceIntake.Reply answerTo(ProduceBatch request, Consumer<ProduceOutcome> first) {
         long correlationId = request.getCorrelationId();
         RequiredAcks acks = acks(request);
-        int size = request.getRecords().size();
-        return (outcome, appendTimeMs) -> completed(correlationId, acks, size, outcome, appendTimeMs);
+        return (outcome, appendTimeMs) -> { first.accept(outcome); completed(correlationId, acks, outcome, appendTimeMs); };
     }
 
     /** Empty, and the batch is refused, where it names none. */
@@ -190,9 +215,9 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         return ProduceResult.newBuilder().setCorrelationId(correlationId).setFailure(Failures.of(code, message));
     }
 
-    private void completed(long correlationId, RequiredAcks acks, int size, ProduceOutcome outcome, long appendTimeMs) {
+    private void completed(long correlationId, RequiredAcks acks, ProduceOutcome outcome, long appendTimeMs) {
         if (outcome instanceof ProduceOutcome.Acknowledged && acks == RequiredAcks.NONE) {
-            ended(size);
+            ended();
             return;
         }
         ProduceResult.Builder result = switch (outcome) {
@@ -215,7 +240,7 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
                 yield builder;
             }
         };
-        finish(result, size);
+        finish(result);
     }
 
     /** With an unknown outcome the client sends again; a deposed leader knows where to. */
@@ -232,13 +257,14 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         return inFlightBytes;
     }
 
-    private synchronized void finish(ProduceResult.Builder result, int size) {
+    private synchronized void finish(ProduceResult.Builder result) {
         collected.addResults(result.setTakesFirstSequence(facts.metadataVersion() >= MetadataVersion.NAMED_GAPS));
-        ended(size);
+        ended();
     }
 
-    private synchronized void ended(int size) {
-        inFlightBytes -= size;
+    private synchronized void released(int size) { inFlightBytes -= size; }
+
+private synchronized void ended() {
         inFlightBatches--;
     }
 
