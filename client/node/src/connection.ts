@@ -26,6 +26,8 @@ const OPTIONS = {
   "grpc.keepalive_time_ms": 5_000,
   "grpc.keepalive_timeout_ms": 10_000,
   "grpc.max_receive_message_length": 128 << 20,
+  // Node.js would take only 64 KiB in a round trip. The streams' own credit bounds the memory.
+  "grpc-node.flow_control_window": 16 << 20,
   // A shared subchannel would keep the backoff of an earlier link.
   "grpc.use_local_subchannel_pool": 1,
 };

@@ -13,6 +13,8 @@ const BATCH_BYTES = 512 << 10;
 const BATCH_MS = 1000;
 // No timer delays a record. Batches grow while this many wait for their response.
 const IN_FLIGHT_MAX = 5;
+// A full batch gains nothing by waiting, and a long link needs many.
+const FULL_IN_FLIGHT_MAX = 16;
 const ROOM_RECORDS = 10_000;
 const ROOM_BYTES = 32 << 20;
 // About what the objects of a queued record take.
@@ -149,6 +151,12 @@ export class Publisher {
     this.#running = undefined;
   }
 
+  /** How many of the batches may be in flight. Only the last one can still grow. */
+  #sendable(): number {
+    const count = this.#batches.length;
+    return count <= IN_FLIGHT_MAX ? count : Math.min(FULL_IN_FLIGHT_MAX, count - 1);
+  }
+
   /** Sends all queued records on a new stream, until it is idle or fails. */
   async #serve(retries: Retries): Promise<void> {
     const link = this.connection.open();
@@ -160,7 +168,7 @@ export class Publisher {
     let isSpent = false;
     try {
       while (this.#inFlight > 0 || (!isSpent && this.#batches.length > 0)) {
-        for (; !isSpent && this.#inFlight < Math.min(IN_FLIGHT_MAX, this.#batches.length); producerName = "") {
+        for (; !isSpent && this.#inFlight < this.#sendable(); producerName = "") {
           const batch = this.#batches[this.#inFlight++];
           if (batch === this.#filling) this.#filling = undefined;
           stream.send(producerName, batch.firstSequence + batch.settled, batch.records.slice(batch.settled));

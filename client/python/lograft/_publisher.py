@@ -21,6 +21,8 @@ _BATCH_BYTES = 512 << 10
 _BATCH_SECONDS = 1.0
 # No timer delays a record. Batches grow while this many wait for their response.
 _IN_FLIGHT_MAX = 5
+# A full batch gains nothing by waiting, and a long link needs many.
+_FULL_IN_FLIGHT_MAX = 16
 # A larger request would end the whole stream.
 _RECORD_BYTES_MAX = (16 << 20) - 1024
 # An idle stream is closed, which frees its place at the broker.
@@ -154,7 +156,8 @@ class Publisher:
         def is_due() -> bool:
             if self._sending_on is not link:
                 return True
-            return len(self._in_flight) < _IN_FLIGHT_MAX if self._unsent else self._is_closed
+            limit = _FULL_IN_FLIGHT_MAX if len(self._unsent) > 1 else _IN_FLIGHT_MAX
+            return len(self._in_flight) < limit if self._unsent else self._is_closed
 
         name = self._name
         while True:

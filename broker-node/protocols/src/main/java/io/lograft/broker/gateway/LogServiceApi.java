@@ -57,7 +57,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private static final Logger LOG = LoggerFactory.getLogger(LogServiceApi.class);
 
     private static final PublishSession.Limits PUBLISH_STREAM = new PublishSession.Limits(1_000, 1 << 20);
-    private static final PublishSession.Limits BATCH_STREAM = new PublishSession.Limits(5_000, 2 << 20);
+    private static final PublishSession.Limits BATCH_STREAM = new PublishSession.Limits(5_000, 8 << 20);
 
     private static final int RECORDS_DEFAULT = 100;
     private static final int RECORDS_MAX = 10_000;

@@ -42,13 +42,10 @@ final class SdkGateway implements RecordGateway {
     private static final long NANOS_PER_MS = 1_000_000;
 
     private static final int STREAM_BYTES_MAX = 48 << 20;
-    // More than the streams' bytes, so that a record of theirs never finds the buffer full.
-    private static final ProducerOptions OPTIONS = ProducerOptions.builder()
-            .linger(Duration.ZERO)
-            .bufferBytes(96L << 20)
-            .blockTimeout(BLOCK_TIMEOUT)
-            .deliveryTimeout(DELIVERY_TIMEOUT)
-            .build();
+    private static final ProducerOptions OPTIONS = options().build();
+
+/** A name sends long runs of records to one partition, and five batches of them have to fill a long link. */
+private static final ProducerOptions NAMED_OPTIONS = options().batchBytes(512 << 10).build();
 
     private final StreamBytes streamBytes = new StreamBytes(STREAM_BYTES_MAX);
     private final SharedUserClients userClients;
@@ -69,6 +66,12 @@ final class SdkGateway implements RecordGateway {
                 new Transactors(id -> new Transactor(connection.value().cluster(), id, OPTIONS));
     }
 
+private static ProducerOptions.Builder options() {
+return ProducerOptions.builder().linger(Duration.ZERO)
+// More than the streams' bytes, so that a record of theirs never finds the buffer full.
+.bufferBytes(96L << 20).blockTimeout(BLOCK_TIMEOUT).deliveryTimeout(DELIVERY_TIMEOUT);
+}
+
     private static Connection connect(Lograft cluster) {
         return new Connection(cluster, cluster.producer(OPTIONS), cluster.producer(OPTIONS));
     }
@@ -81,7 +84,7 @@ final class SdkGateway implements RecordGateway {
         }
         SharedUserClients.Lease lease = clientOf(user);
         try {
-            return StreamWriter.named(streamBytes, lease.cluster().namedProducer(producerName, OPTIONS), lease::close);
+            return StreamWriter.named(new StreamBytes(STREAM_BYTES_MAX), lease.cluster().namedProducer(producerName, NAMED_OPTIONS), lease::close);
         } catch (RuntimeException refused) {
             lease.close();
             throw refused;
@@ -113,7 +116,7 @@ final class SdkGateway implements RecordGateway {
         // The gate cannot know which topics a group will assign, so a member reads with its client's rights.
         SharedUserClients.Lease theirs = clientOf(start.getGroup().isEmpty() ? Optional.empty() : client.user());
         try {
-            return new SdkReader(theirs, start, SdkReader.options(start, rack, client.clientId()), memory);
+            return new SdkReader(theirs, start, SdkReader.options(start, rack, client.clientId(), memory), memory);
         } catch (RuntimeException refused) {
             theirs.close();
             throw refused;

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 final class SdkReader implements RecordReader {
     private static final Logger LOG = LoggerFactory.getLogger(SdkReader.class);
     private static final long PREFETCH_BYTES_MIN = 64 << 10;
-    private static final long PREFETCH_BYTES_MAX = 1 << 20;
     private static final int POLL_RECORDS_MAX = 1_000;
     private static final long FIRST_OFFSET = 0;
     /** Added to the time to release, for the broker's own part of a rebalance. */
@@ -66,7 +65,7 @@ final class SdkReader implements RecordReader {
                 .consumerWithin(memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options);
     }
 
-    static ConsumerOptions options(SubscribeRequest.Start start, String rack, String clientId) {
+    static ConsumerOptions options(SubscribeRequest.Start start, String rack, String clientId, ReadBudget.Reading memory) {
         int releaseMs = start.getReleaseTimeoutMs() == 0
                 ? SubscribeChecks.RELEASE_TIMEOUT_MS_DEFAULT
                 : start.getReleaseTimeoutMs();
@@ -77,7 +76,7 @@ final class SdkReader implements RecordReader {
                             case OFFSET_RESET_ERROR -> OffsetReset.ERROR;
                             case OFFSET_RESET_EARLIEST, OFFSET_RESET_UNSPECIFIED, UNRECOGNIZED -> OffsetReset.EARLIEST;
                         })
-                .prefetchBytes(Math.clamp(start.getCreditBytes(), PREFETCH_BYTES_MIN, PREFETCH_BYTES_MAX))
+                .prefetchBytes(Math.clamp(start.getCreditBytes(), PREFETCH_BYTES_MIN, memory.prefetchBytesMax()))
                 .pollRecordsMax(POLL_RECORDS_MAX)
                 .autoCommit(Duration.ZERO)
                 .sessionTimeout(Duration.ofMillis(start.getSessionTimeoutMs()))

@@ -4,7 +4,7 @@ import io.lograft.client.ProducerRecord;
 import io.lograft.record.RecordHeader;
 import java.util.concurrent.Semaphore;
 
-/** The memory that the records of all streams may take while they are written. For all threads that may wait. */
+/** The memory that the records of one producer's streams may take while they are written. For all threads that may wait. */
 final class StreamBytes {
     private static final int OVERHEAD_BYTES = 100;
 

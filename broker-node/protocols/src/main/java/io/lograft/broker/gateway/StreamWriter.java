@@ -10,7 +10,7 @@ import io.lograft.model.ErrorCode;
 import java.time.Duration;
 
 /**
- * Writes the records of one stream by the SDK. All streams share a limit on bytes in flight; further records wait. A
+ * Writes the records of one stream by the SDK. Each producer has a limit on bytes in flight; further records wait. A
  * topic that was not found is not looked for again for a second, so that a stream of records for it does not wait for
  * each; a producer with a name writes nothing more to such a topic, and says so by itself.
  */

@@ -21,7 +21,8 @@ import java.util.List;
  *
  * <p>Two halves, which keep its sequences, take the place of a batch that is refused for its size.
  *
- * <p>A producer with a name brings identity and sequences along in its batches, and has one in flight. The leader
+ * <p>A producer with a name brings identity and sequences along in its batches. While the leader takes them as new, full
+ * batches follow each other without waiting; after anything else, one is in flight at a time. The leader
  * compares them with its log, and refuses a batch of which it has a part, or that is too large: such a batch is sent
  * again in halves, until each is new or a duplicate; so is one that is refused for one of its records. A batch that is
  * given up for another reason may still be wanted, and nothing behind it may be written before it: the sender stops
@@ -61,6 +62,9 @@ public final class PartitionSender {
     private long lastPassedOver = RecordOutcome.NO_SEQUENCE;
     /** All brokers understand batches that leave sequences out. */
     private boolean takesGaps;
+
+/** For a producer with a name: its last batch was new, and no batch is left of those that had to be sent again. */
+private boolean isPipelining;
 
     public PartitionSender(TopicPartition partition, SenderConfig config, BatchSource source) {
         this.partition = partition;
@@ -147,7 +151,8 @@ public final class PartitionSender {
     private void onAcknowledged(SenderEvent.Acknowledged event, List<SenderEffect> effects) {
         if (unacknowledged.remove(event.batch())) {
             failures = 0;
-            lastWritten = event.batch().lastSequence();
+            lastWritten = Math.max(lastWritten, event.batch().lastSequence());
+isPipelining = !event.ack().isDuplicate() && (isPipelining || unacknowledged.isEmpty());
             effects.add(new SenderEffect.Acknowledge(event.batch(), event.ack()));
         }
     }
@@ -218,6 +223,7 @@ public final class PartitionSender {
 
     /** Nothing is outstanding any more; everything is to be sent again. */
     private void recall(boolean mayBeWritten) {
+isPipelining = false;
         for (ProducerBatch batch : unacknowledged) {
             batch.isUncertain |= batch.isOutstanding && mayBeWritten;
             batch.isOutstanding = false;
@@ -370,7 +376,6 @@ public final class PartitionSender {
         }
     }
 
-    /** One batch is in flight at a time. */
     private void sendNamed(long nowMs, List<SenderEffect> effects) {
         if (unacknowledged.isEmpty()) {
             ProducerBatch next = source.take(lingersUntilMs() <= nowMs);
@@ -379,13 +384,13 @@ public final class PartitionSender {
             }
             unacknowledged.add(next);
         }
-        if (unacknowledged.peek().isOutstanding) {
-            return;
-        }
-        while (!takesGaps && unacknowledged.peek().leavesOut()) {
-            replaceByHalves(unacknowledged.peek());
-        }
-        send(unacknowledged.peek(), nowMs, effects);
+        if (!unacknowledged.peek().isOutstanding) { while (!takesGaps && unacknowledged.peek().leavesOut()) { replaceByHalves(unacknowledged.peek()); } send(unacknowledged.peek(), nowMs, effects); }
+// Each batch names the one before it, and the leader refuses it if that one is missing.
+while (isPipelining && takesGaps && unacknowledged.size() < config.inFlightMax() && source.hasClosed()) {
+ProducerBatch next = source.take(false);
+unacknowledged.add(next);
+send(next, nowMs, effects);
+}
     }
 
     private int inFlightMax() {
@@ -412,7 +417,7 @@ public final class PartitionSender {
             batch.stamp(identity, nextSequence);
             nextSequence = (nextSequence + batch.recordCount()) & Integer.MAX_VALUE;
         }
-        if (batch.previousSequence == lastPassedOver) {
+        if (batch.previousSequence == lastPassedOver && lastWritten < batch.firstSequence()) {
             batch.previousSequence = lastWritten;
         }
         batch.isOutstanding = true;

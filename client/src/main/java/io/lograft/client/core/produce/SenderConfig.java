@@ -9,9 +9,8 @@ package io.lograft.client.core.produce;
  * @param suspectAfterMs after this time without an answer the leader is taken for hung, and metadata asked elsewhere
  * @param isIdempotent retries leave no duplicates; else only one batch is in flight, so that retries keep the order
  * @param isAnswered false for acks=none: a batch counts as done once it was sent
- * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along; one
- *     batch is in flight then, because sequences with gaps cannot show that one in between got lost. {@link #NO_NAME}
- *     for others
+ * @param namedId the id of a producer with a name, which goes with the sequences that the records bring along;
+ *     {@link #NO_NAME} for others
  * @param lingerMinMs how long an open batch waits in any case
  */
 public record SenderConfig(

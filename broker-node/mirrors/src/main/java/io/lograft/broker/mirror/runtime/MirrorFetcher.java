@@ -36,8 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class MirrorFetcher implements MirrorLoop.Work {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorFetcher.class);
-    private static final int FETCH_BYTES = 4 << 20;
-    private static final int FETCH_BYTES_MIN = 16 << 10;
 
     /** No fetch is sent while appends of more bytes than this wait for their commit. */
     private static final long APPENDING_BYTES_MAX = 32 << 20;
@@ -265,8 +263,8 @@ final class MirrorFetcher implements MirrorLoop.Work {
         if (reads.isEmpty()) {
             return;
         }
-        long rate = mirror.throttleBytesPerSecond();
-        int bytesMax = rate > 0 ? Math.clamp(rate / 4, FETCH_BYTES_MIN, FETCH_BYTES) : FETCH_BYTES;
+        long brokerCount = wanted.stream().mapToInt(copy -> copy.leader().broker()).distinct().count();
+int bytesMax = MirrorFetchSize.of(Runtime.getRuntime().maxMemory() / brokerCount, reads.size(), mirror.throttleBytesPerSecond());
         busyBrokers.add(broker);
         var unused = loop.source()
                 .fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)
