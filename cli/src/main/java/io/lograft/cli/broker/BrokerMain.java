@@ -237,7 +237,8 @@ public final class BrokerMain {
                 BrokerNode.version(),
                 config.brokerId(),
                 changes.isEmpty() ? "none" : changes);
-        log.info("{}", Resources.ofThisProcess(config.network().threadsPerPool()).describe());
+        log.info(
+                "{}", Resources.ofThisProcess(config.network().threadsPerPool()).describe());
         reading.notes().forEach(log::warn);
     }
 

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
  * 64 KiB by themselves, and a piece costs more CPU time than its bytes do.
  */
 public final class Http2Tuning {
-/** Each window begins at this size, and {@link LinkWindows} lets it grow. */
+    /** Each window begins at this size, and {@link LinkWindows} lets it grow. */
     public static final int FLOW_CONTROL_WINDOW_BYTES = 1 << 20;
+
     public static final int FRAME_BYTES_MAX = 256 << 10;
     private static final int READS_PER_TURN = 4;
 
@@ -37,15 +38,19 @@ public final class Http2Tuning {
 
     /** For a client whose sockets come from the factory. */
     public static NettyChannelBuilder applyTo(NettyChannelBuilder client, ChannelFactory<Channel> sockets) {
-return applyTo(client, sockets, LinkWindows.Memory.UNBOUNDED);
-}
+        return applyTo(client, sockets, LinkWindows.Memory.UNBOUNDED);
+    }
 
-/** The same for a client that may leave its streams unread. */
-public static NettyChannelBuilder applyTo(NettyChannelBuilder client, ChannelFactory<Channel> sockets, LinkWindows.Memory memory) {
+    /** The same for a client that may leave its streams unread. */
+    public static NettyChannelBuilder applyTo(
+            NettyChannelBuilder client, ChannelFactory<Channel> sockets, LinkWindows.Memory memory) {
         return client.flowControlWindow(FLOW_CONTROL_WINDOW_BYTES).channelFactory(() -> {
             Channel connection = tuned(sockets.newChannel());
             allowLargeFrames(connection);
-connection.pipeline().addFirst(new OnceHttp2(http2 -> LinkWindows.watch((Http2ConnectionHandler) http2.handler(), memory)));
+            connection
+                    .pipeline()
+                    .addFirst(new OnceHttp2(
+                            http2 -> LinkWindows.watch((Http2ConnectionHandler) http2.handler(), memory)));
             return connection;
         });
     }
@@ -75,14 +80,15 @@ connection.pipeline().addFirst(new OnceHttp2(http2 -> LinkWindows.watch((Http2Co
 
     /** Lets the peer send large frames after the next read. Each is buffered until it is complete. */
     public static void allowLargeFrames(Channel connection) {
-        connection.pipeline().addFirst(new OnceHttp2(Http2Tuning::askForLargeFrames)); }
+        connection.pipeline().addFirst(new OnceHttp2(Http2Tuning::askForLargeFrames));
+    }
 
-/** gRPC has no option for the size of frames, so the peer is told by a second SETTINGS frame. */
-private static void askForLargeFrames(ChannelHandlerContext http2) {
-Http2ConnectionHandler handler = (Http2ConnectionHandler) http2.handler();
-handler.setCumulator(Http2Tuning::joined);
-handler.encoder().writeSettings(http2, new Http2Settings().maxFrameSize(FRAME_BYTES_MAX), http2.newPromise());
-}
+    /** gRPC has no option for the size of frames, so the peer is told by a second SETTINGS frame. */
+    private static void askForLargeFrames(ChannelHandlerContext http2) {
+        Http2ConnectionHandler handler = (Http2ConnectionHandler) http2.handler();
+        handler.setCumulator(Http2Tuning::joined);
+        handler.encoder().writeSettings(http2, new Http2Settings().maxFrameSize(FRAME_BYTES_MAX), http2.newPromise());
+    }
 
     /** Joins the reads of a frame by reference; Netty would copy each read that follows an unfinished frame. */
     static ByteBuf joined(ByteBufAllocator allocator, ByteBuf before, ByteBuf read) {
@@ -112,20 +118,22 @@ handler.encoder().writeSettings(http2, new Http2Settings().maxFrameSize(FRAME_BY
     }
 
     /** Takes a step after the next read, once HTTP/2 has begun. */
-private static final class OnceHttp2 extends ChannelInboundHandlerAdapter {
-private final Consumer<ChannelHandlerContext> step;
+    private static final class OnceHttp2 extends ChannelInboundHandlerAdapter {
+        private final Consumer<ChannelHandlerContext> step;
 
-private OnceHttp2(Consumer<ChannelHandlerContext> step) { this.step = step; }
+        private OnceHttp2(Consumer<ChannelHandlerContext> step) {
+            this.step = step;
+        }
 
-@Override
-public void channelReadComplete(ChannelHandlerContext context) {
-ChannelHandlerContext http2 = context.pipeline().context(Http2ConnectionHandler.class);
-if (http2 != null) {
-step.accept(http2);
-context.pipeline().remove(this);
-}
-// Flushes what the step has written, too.
-context.fireChannelReadComplete();
-}
-}
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            ChannelHandlerContext http2 = context.pipeline().context(Http2ConnectionHandler.class);
+            if (http2 != null) {
+                step.accept(http2);
+                context.pipeline().remove(this);
+            }
+            // Flushes what the step has written, too.
+            context.fireChannelReadComplete();
+        }
+    }
 }

@@ -2,13 +2,13 @@ package io.lograft.client.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
-import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -119,7 +119,9 @@ public final class LinkWindows extends Http2FrameListenerDecorator {
 
     private void pingIfDue(ChannelHandlerContext context, int bytes, long nowNs) {
         bytesSincePing += bytes;
-        if (!isPingOpen && bytesSincePing >= PING_AFTER_BYTES && (roundTripNs == 0 || nowNs - pingNs >= PING_INTERVAL_NS)) {
+        if (!isPingOpen
+                && bytesSincePing >= PING_AFTER_BYTES
+                && (roundTripNs == 0 || nowNs - pingNs >= PING_INTERVAL_NS)) {
             isPingOpen = true;
             pingNs = nowNs;
             http2.encoder().writePing(context, false, PING, context.newPromise());
@@ -175,7 +177,8 @@ public final class LinkWindows extends Http2FrameListenerDecorator {
         int change = sizeBytes - flow.initialWindowSize(stream);
         if (change != 0) {
             flow.incrementWindowSize(stream, change);
-            flow.windowUpdateRatio(stream, sizeBytes > ReceiveWindow.BYTES_MIN ? REFILL_SHARE : flow.windowUpdateRatio());
+            flow.windowUpdateRatio(
+                    stream, sizeBytes > ReceiveWindow.BYTES_MIN ? REFILL_SHARE : flow.windowUpdateRatio());
         }
     }
 

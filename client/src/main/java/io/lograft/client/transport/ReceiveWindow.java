@@ -1,6 +1,5 @@
 package io.lograft.client.transport;
 
-
 /** Chooses the size of one HTTP/2 window from the bytes that arrive in a round trip. Pure. */
 final class ReceiveWindow {
     static final int BYTES_MIN = Http2Tuning.FLOW_CONTROL_WINDOW_BYTES;

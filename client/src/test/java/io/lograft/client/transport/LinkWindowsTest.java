@@ -1,21 +1,22 @@
 package io.lograft.client.transport;
 
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Exception;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.AfterEach;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Two ends of HTTP/2 in virtual time. Each exchange is one round trip. */
 class LinkWindowsTest {
@@ -30,7 +31,11 @@ class LinkWindowsTest {
     private long offeredBytes;
     private boolean isReading = true;
 
-    private final Http2ConnectionHandler sender = new Http2ConnectionHandlerBuilder().server(false).frameListener(new Http2FrameAdapter()).gracefulShutdownTimeoutMillis(0).build();
+    private final Http2ConnectionHandler sender = new Http2ConnectionHandlerBuilder()
+            .server(false)
+            .frameListener(new Http2FrameAdapter())
+            .gracefulShutdownTimeoutMillis(0)
+            .build();
     private final Http2ConnectionHandler receiver = new Http2ConnectionHandlerBuilder()
             .initialSettings(new Http2Settings().initialWindowSize(MIB))
             .gracefulShutdownTimeoutMillis(0)
@@ -40,7 +45,8 @@ class LinkWindowsTest {
                     receivedBytes += data.readableBytes();
                     return isReading ? data.readableBytes() : 0;
                 }
-            }).build();
+            })
+            .build();
     private final EmbeddedChannel near = new EmbeddedChannel(sender);
     private final EmbeddedChannel far = new EmbeddedChannel(receiver);
     private final ChannelHandlerContext sending = near.pipeline().context(sender);
@@ -48,7 +54,10 @@ class LinkWindowsTest {
     @BeforeEach
     void connect() throws Http2Exception {
         far.freezeTime();
-        receiver.decoder().flowController().incrementWindowSize(receiver.connection().connectionStream(), MIB - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        receiver.decoder()
+                .flowController()
+                .incrementWindowSize(
+                        receiver.connection().connectionStream(), MIB - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         LinkWindows.watch(receiver, new LinkWindows.Memory() {
             @Override
             public boolean tryTake(long bytes) {
@@ -124,7 +133,14 @@ class LinkWindowsTest {
             beforeBytes = receivedBytes;
             while (offeredBytes - receivedBytes < readyBytes) {
                 int bytes = Math.min(readyBytes, DATA.length);
-                sender.encoder().writeData(sending, STREAM, Unpooled.wrappedBuffer(DATA, 0, bytes), 0, false, sending.newPromise());
+                sender.encoder()
+                        .writeData(
+                                sending,
+                                STREAM,
+                                Unpooled.wrappedBuffer(DATA, 0, bytes),
+                                0,
+                                false,
+                                sending.newPromise());
                 offeredBytes += bytes;
             }
             far.advanceTimeBy(roundTripMs, TimeUnit.MILLISECONDS);

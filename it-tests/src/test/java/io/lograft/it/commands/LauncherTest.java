@@ -235,9 +235,13 @@ class LauncherTest {
         "16, 65536, LOGRAFT_HEAP_OPTS, -Xmx6g -Xmx1024M, -XX:+UseSerialGC",
         "64, 2048, LOGRAFT_HEAP_OPTS, '', -XX:+UseSerialGC -XX:ActiveProcessorCount=8"
     })
-    void collectorAndCoresFitTheRealHeap(String cores, String memoryMib, String variable, String value, String expected) throws Exception {
+    void collectorAndCoresFitTheRealHeap(String cores, String memoryMib, String variable, String value, String expected)
+            throws Exception {
         String line = ". bin/jvm-options; options_for $0 $1; echo $collector_option $cores_option";
-        assertThat(Shell.inRoot().with(variable, value).run(TIMEOUT, "sh", "-c", line, cores, memoryMib).orFail())
+        assertThat(Shell.inRoot()
+                        .with(variable, value)
+                        .run(TIMEOUT, "sh", "-c", line, cores, memoryMib)
+                        .orFail())
                 .isEqualTo(expected + "\n");
     }
 

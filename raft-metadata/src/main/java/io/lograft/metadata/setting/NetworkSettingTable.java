@@ -80,10 +80,12 @@ public final class NetworkSettingTable {
             .byDefault(50)
             .described("It has no effect, and is accepted so that files for version 0.2.0 keep working.");
 
-public static final Setting<Integer> THREADS_PER_POOL = ROWS.broker("num.threads.per.pool", intsFrom(1).adjustedTo(2, 256))
-.described("How many threads the broker has for fetches, for groups, for queues and for compression, each. The"
-+ " network and the partitions get one less. The default is one for each core, but at most one for"
-+ " each 64 MiB of heap.");
+    public static final Setting<Integer> THREADS_PER_POOL = ROWS.broker(
+                    "num.threads.per.pool", intsFrom(1).adjustedTo(2, 256))
+            .described(
+                    "How many threads the broker has for fetches, for groups, for queues and for compression, each. The"
+                            + " network and the partitions get one less. The default is one for each core, but at most one for"
+                            + " each 64 MiB of heap.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = ROWS.broker("max.connections", intsFrom(0))
             .described("How many connections clients may have to the gRPC and Kafka listeners together. Connections of"

@@ -92,7 +92,7 @@ public final class BrokerNode implements AutoCloseable {
     private static final long RESERVE_LOOK_MS = 500;
 
     private final BrokerConfig config;
-private final Resources resources;
+    private final Resources resources;
     private final MicrometerMetrics metrics = new MicrometerMetrics();
     private final NodeSecurity security;
     private final GrpcTransport transport;
@@ -180,7 +180,7 @@ private final Resources resources;
 
     private BrokerNode(ConfigReading reading, Consumer<Throwable> fatal) throws IOException, ConfigException {
         config = reading.config();
-resources = Resources.ofThisProcess(config.network().threadsPerPool());
+        resources = Resources.ofThisProcess(config.network().threadsPerPool());
         security = new NodeSecurity(config, this::image, resources.writeLoops(), fatal);
         transport = security.transport();
         BudgetMeters.register(
@@ -199,7 +199,8 @@ resources = Resources.ofThisProcess(config.network().threadsPerPool());
                 DirectoryLayout.quorum(config).dir(), config.metadata().voters());
         votersWriter = systemThreads.workers("known-voters", 1);
         member = new ClusterMember(
-                ClusterMemberSettings.of(config, resources.writeLoops(), storages, this::ownListener, rememberedVoters.all()),
+                ClusterMemberSettings.of(
+                        config, resources.writeLoops(), storages, this::ownListener, rememberedVoters.all()),
                 new ClusterMember.Environment(
                         systemThreads, Clock.SYSTEM, transport, storages, metrics, this::votersKnown, fatal),
                 ClusterMember.Interceptors.NONE);

@@ -27,8 +27,8 @@ public enum MemoryUse {
     /** One user's share takes a record of 64 MiB. */
     RESPONSES(Area.BUFFERS, 90, 15),
     ORDINARY_REQUESTS(Area.BUFFERS, 40, 17),
-/** What streams on long links may receive beyond their first windows. */
-GROWN_WINDOWS(Area.BUFFERS, 0, 8),
+    /** What streams on long links may receive beyond their first windows. */
+    GROWN_WINDOWS(Area.BUFFERS, 0, 8),
     /** One user's share takes a gRPC request of 16 MiB. */
     LARGE_REQUESTS(Area.BUFFERS, 24, 8),
     LARGE_FRAMES(Area.BUFFERS, 4, 5),

@@ -37,7 +37,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     private ArrayDeque<Runnable> taken = new ArrayDeque<>();
 
     private Executor output = Runnable::run;
- private long timerCount;
+    private long timerCount;
     /** Null unless {@link #whileBusy} has named one. */
     private Runnable urgent;
 
@@ -78,7 +78,7 @@ public final class EventLoop implements Executor, AutoCloseable {
 
     /** The same, but the batch ends early once it has taken so long. Its other tasks are the next batch. */
     long runFor(long msMax, Executor outputOfBatch) {
- output = outputOfBatch;
+        output = outputOfBatch;
         thread = Thread.currentThread();
         try {
             boolean isRest = !taken.isEmpty();

@@ -1,6 +1,5 @@
 package io.lograft.broker.concurrent;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -35,12 +34,19 @@ public final class SystemThreads implements ThreadSource, AutoCloseable {
     }
 
     /** Without network threads, the loops get threads of their own. */
-@Override
-public EventLoopGroup networkLoops(String name, int count, Clock clock) {
-return scheduler.hasThreads() ? new EventLoopGroup(name, count, numbered -> scheduler.newLoop(numbered, clock, LOOP_TASKS_MAX).loop()) : loops(name, count, clock);
-}
+    @Override
+    public EventLoopGroup networkLoops(String name, int count, Clock clock) {
+        return scheduler.hasThreads()
+                ? new EventLoopGroup(
+                        name,
+                        count,
+                        numbered -> scheduler
+                                .newLoop(numbered, clock, LOOP_TASKS_MAX)
+                                .loop())
+                : loops(name, count, clock);
+    }
 
-@Override
+    @Override
     public Executor workers(String name, int count) {
         Workers pool = new Workers(name, count, fatal);
         pools.add(pool);

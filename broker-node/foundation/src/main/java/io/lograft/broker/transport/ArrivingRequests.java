@@ -1,10 +1,10 @@
 package io.lograft.broker.transport;
 
-import io.lograft.client.transport.LinkWindows;
 import io.grpc.Status;
 import io.lograft.broker.budget.Limit;
 import io.lograft.broker.budget.Pool;
 import io.lograft.client.transport.Http2Tuning;
+import io.lograft.client.transport.LinkWindows;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -59,7 +59,7 @@ final class ArrivingRequests extends Http2FrameListenerDecorator {
     private Pool.Lease calls;
     private Pool.Lease ordinary;
     private Pool.Lease large;
-private LinkWindows windows;
+    private LinkWindows windows;
     private boolean isLookDue;
     private boolean hasLargeFrames;
 
@@ -75,7 +75,7 @@ private LinkWindows windows;
     static void watch(Http2ConnectionHandler http2, ConnectionAdmission admission, Duration lookInterval) {
         ArrivingRequests requests = new ArrivingRequests(http2, admission, lookInterval);
         http2.decoder().frameListener(requests);
-requests.windows = LinkWindows.watch(http2, admission.windows().ofConnection(() -> requests.permit.tenant()));
+        requests.windows = LinkWindows.watch(http2, admission.windows().ofConnection(() -> requests.permit.tenant()));
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {

@@ -39,7 +39,7 @@ public final class ConnectionAdmission {
     private final Budgets budgets;
     private final Optional<Duration> signInTime;
     private final AcceptPace pace;
-private final WindowMemory windows = new WindowMemory();
+    private final WindowMemory windows = new WindowMemory();
     /** A large frame is buffered until it is complete, so only a few connections may send such frames. */
     private final Semaphore largeFrames =
             new Semaphore((int) (MemoryUse.LARGE_FRAMES.bytesOfThisProcess() / Http2Tuning.FRAME_BYTES_MAX));
@@ -86,7 +86,9 @@ private final WindowMemory windows = new WindowMemory();
         return budgets;
     }
 
-WindowMemory windows() { return windows; }
+    WindowMemory windows() {
+        return windows;
+    }
 
     Semaphore largeFrames() {
         return largeFrames;

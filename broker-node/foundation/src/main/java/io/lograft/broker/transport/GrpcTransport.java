@@ -1,6 +1,5 @@
 package io.lograft.broker.transport;
 
-import io.lograft.client.transport.LinkWindows;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -12,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.client.transport.HostChannels;
 import io.lograft.client.transport.Http2Tuning;
+import io.lograft.client.transport.LinkWindows;
 import io.lograft.model.BrokerId;
 import io.lograft.wire.CallHeaders;
 import io.netty.bootstrap.ServerBootstrap;
@@ -247,12 +247,13 @@ public final class GrpcTransport implements Dialer, AutoCloseable {
     @Override
     public ManagedChannel channel(String host, int port) {
         return channel(host, port, eventLoops, LinkWindows.Memory.UNBOUNDED);
-}
+    }
 
-@Override
-public Dialer forRelays() {
-LinkWindows.Memory memory = admission.windows().ofRelays(admission.budgets().relayedResponses(), eventLoops);
-return (host, port) -> channel(host, port, eventLoops, memory);
+    @Override
+    public Dialer forRelays() {
+        LinkWindows.Memory memory =
+                admission.windows().ofRelays(admission.budgets().relayedResponses(), eventLoops);
+        return (host, port) -> channel(host, port, eventLoops, memory);
     }
 
     @Override

@@ -34,11 +34,11 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
     /** Channels to the same brokers that share no connection with these. The caller closes them. */
     public PeerChannels separate() {
         return new PeerChannels(dialer, addresses);
-}
+    }
 
-/** The same for relayed calls. */
-public PeerChannels forRelays() {
-return new PeerChannels(dialer.forRelays(), addresses);
+    /** The same for relayed calls. */
+    public PeerChannels forRelays() {
+        return new PeerChannels(dialer.forRelays(), addresses);
     }
 
     /** Channels for copies of old records, which would delay all else on a shared connection. They close with these. */

@@ -1,8 +1,8 @@
 package io.lograft.broker.transport;
 
+import io.lograft.broker.budget.MemoryUse;
 import io.lograft.broker.budget.Pool;
 import io.lograft.broker.budget.Tenant;
-import io.lograft.broker.budget.MemoryUse;
 import io.lograft.client.transport.LinkWindows;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,29 +1,35 @@
 package io.lograft.broker.concurrent;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
 
 class LoopSchedulerTest {
     private static final int COUNT = 15;
 
-    private final List<ScheduledExecutorService> network =
-            Stream.generate(Executors::newSingleThreadScheduledExecutor).limit(COUNT).toList();
+    private final List<ScheduledExecutorService> network = Stream.generate(Executors::newSingleThreadScheduledExecutor)
+            .limit(COUNT)
+            .toList();
     private final AtomicLong nowNs = new AtomicLong();
     private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
     private final LoopScheduler scheduler = new LoopScheduler(network, nowNs::get, fatal::complete);
-    private final List<EventLoop> loops = Stream.generate(() -> scheduler.newLoop("test", new ManualClock(new AtomicLong()), 100).loop()).limit(COUNT).toList();
+    private final List<EventLoop> loops = Stream.generate(() -> scheduler
+                    .newLoop("test", new ManualClock(new AtomicLong()), 100)
+                    .loop())
+            .limit(COUNT)
+            .toList();
 
     @AfterEach
     void endThreads() {
@@ -36,10 +42,11 @@ class LoopSchedulerTest {
     void aRequestForAllLoopsTakesNoHandOverAndLeavesAsOneMessage() throws Exception {
         List<Thread> used = new CopyOnWriteArrayList<>();
         CompletableFuture<List<Thread>> firstMessage = new CompletableFuture<>();
-        network.get(7).execute(() -> loops.forEach(loop -> loop.execute(() -> {
-            used.add(Thread.currentThread());
-            loop.sendTogether(() -> firstMessage.complete(List.copyOf(used)));
-        })));
+        network.get(7)
+                .execute(() -> loops.forEach(loop -> loop.execute(() -> {
+                    used.add(Thread.currentThread());
+                    loop.sendTogether(() -> firstMessage.complete(List.copyOf(used)));
+                })));
         assertThat(soon(firstMessage)).hasSize(COUNT).containsOnly(threadOf(network.get(7)));
     }
 
@@ -52,7 +59,10 @@ class LoopSchedulerTest {
             threadOf(network.getFirst());
             nowNs.addAndGet(LoopScheduler.REVIEW_NS - busyNs);
             scheduler.reviewIfDue();
-            widths.add(IntStream.range(0, COUNT).mapToObj(scheduler::threadFor).distinct().count());
+            widths.add(IntStream.range(0, COUNT)
+                    .mapToObj(scheduler::threadFor)
+                    .distinct()
+                    .count());
         }
         assertThat(widths).containsExactly(1L, 2L, 4L, 4L, 8L, 15L, 15L, 8L, 4L, 2L, 1L);
     }
@@ -87,16 +97,20 @@ class LoopSchedulerTest {
         List<Integer> seen = new ArrayList<>();
         for (int i = 0; i < COUNT * each; i++) {
             int number = i;
-            network.get(i % COUNT).execute(() -> loops.getLast().execute(() -> {
-                seen.add(number);
-                nowNs.addAndGet(LoopScheduler.REVIEW_NS / 100);
-            }));
+            network.get(i % COUNT)
+                    .execute(() -> loops.getLast().execute(() -> {
+                        seen.add(number);
+                        nowNs.addAndGet(LoopScheduler.REVIEW_NS / 100);
+                    }));
         }
         for (Executor sender : network) {
             threadOf(sender);
         }
         threadOf(loops.getLast());
-        IntStream.range(0, COUNT).forEach(sender -> assertThat(seen.stream().filter(number -> number % COUNT == sender)).hasSize(each).isSorted());
+        IntStream.range(0, COUNT)
+                .forEach(sender -> assertThat(seen.stream().filter(number -> number % COUNT == sender))
+                        .hasSize(each)
+                        .isSorted());
     }
 
     /** Waits for the earlier tasks, too. */

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The memory of all consumers that a broker runs for the simple API and the console. Safe for use by several threads.
  */
 public final class ReadBudget {
-private static final long LARGEST_BATCH_BYTES = 64 << 20;
+    private static final long LARGEST_BATCH_BYTES = 64 << 20;
 
     private final Budgets budgets;
     private final AtomicLong refusalCount = new AtomicLong();
@@ -79,11 +79,11 @@ private static final long LARGEST_BATCH_BYTES = 64 << 20;
         }
 
         /** A long link needs much. Eight such consumers still leave their user room for the largest batch. */
-long prefetchBytesMax() {
-return Math.clamp((bytesMax() - LARGEST_BATCH_BYTES) / 8, 1 << 20, 16 << 20);
-}
+        long prefetchBytesMax() {
+            return Math.clamp((bytesMax() - LARGEST_BATCH_BYTES) / 8, 1 << 20, 16 << 20);
+        }
 
-/** The message of the last refusal, if there was one. */
+        /** The message of the last refusal, if there was one. */
         Optional<String> refusal() {
             return Optional.ofNullable(refusal);
         }

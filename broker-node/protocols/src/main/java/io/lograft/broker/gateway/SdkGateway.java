@@ -44,8 +44,9 @@ final class SdkGateway implements RecordGateway {
     private static final int STREAM_BYTES_MAX = 48 << 20;
     private static final ProducerOptions OPTIONS = options().build();
 
-/** A name sends long runs of records to one partition, and five batches of them have to fill a long link. */
-private static final ProducerOptions NAMED_OPTIONS = options().batchBytes(512 << 10).build();
+    /** A name sends long runs of records to one partition, and five batches of them have to fill a long link. */
+    private static final ProducerOptions NAMED_OPTIONS =
+            options().batchBytes(512 << 10).build();
 
     private final StreamBytes streamBytes = new StreamBytes(STREAM_BYTES_MAX);
     private final SharedUserClients userClients;
@@ -66,11 +67,14 @@ private static final ProducerOptions NAMED_OPTIONS = options().batchBytes(512 <<
                 new Transactors(id -> new Transactor(connection.value().cluster(), id, OPTIONS));
     }
 
-private static ProducerOptions.Builder options() {
-return ProducerOptions.builder().linger(Duration.ZERO)
-// More than the streams' bytes, so that a record of theirs never finds the buffer full.
-.bufferBytes(96L << 20).blockTimeout(BLOCK_TIMEOUT).deliveryTimeout(DELIVERY_TIMEOUT);
-}
+    private static ProducerOptions.Builder options() {
+        return ProducerOptions.builder()
+                .linger(Duration.ZERO)
+                // More than the streams' bytes, so that a record of theirs never finds the buffer full.
+                .bufferBytes(96L << 20)
+                .blockTimeout(BLOCK_TIMEOUT)
+                .deliveryTimeout(DELIVERY_TIMEOUT);
+    }
 
     private static Connection connect(Lograft cluster) {
         return new Connection(cluster, cluster.producer(OPTIONS), cluster.producer(OPTIONS));
@@ -84,7 +88,10 @@ return ProducerOptions.builder().linger(Duration.ZERO)
         }
         SharedUserClients.Lease lease = clientOf(user);
         try {
-            return StreamWriter.named(new StreamBytes(STREAM_BYTES_MAX), lease.cluster().namedProducer(producerName, NAMED_OPTIONS), lease::close);
+            return StreamWriter.named(
+                    new StreamBytes(STREAM_BYTES_MAX),
+                    lease.cluster().namedProducer(producerName, NAMED_OPTIONS),
+                    lease::close);
         } catch (RuntimeException refused) {
             lease.close();
             throw refused;

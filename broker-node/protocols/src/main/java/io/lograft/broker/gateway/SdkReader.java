@@ -65,7 +65,8 @@ final class SdkReader implements RecordReader {
                 .consumerWithin(memory, Optional.of(start.getGroup()).filter(group -> !group.isEmpty()), options);
     }
 
-    static ConsumerOptions options(SubscribeRequest.Start start, String rack, String clientId, ReadBudget.Reading memory) {
+    static ConsumerOptions options(
+            SubscribeRequest.Start start, String rack, String clientId, ReadBudget.Reading memory) {
         int releaseMs = start.getReleaseTimeoutMs() == 0
                 ? SubscribeChecks.RELEASE_TIMEOUT_MS_DEFAULT
                 : start.getReleaseTimeoutMs();

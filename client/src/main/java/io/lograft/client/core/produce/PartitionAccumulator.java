@@ -18,8 +18,8 @@ public final class PartitionAccumulator implements BatchSource {
     /** Memory is asked for in multiples of this, so that not every record has to ask. */
     static final int SLICE_BYTES = 4 * 1024;
 
-/** A broker runs a named producer for each publisher, so its partitions keep no larger array after a burst. */
-private static final int KEPT_BYTES_MAX = 128 << 10;
+    /** A broker runs a named producer for each publisher, so its partitions keep no larger array after a burst. */
+    private static final int KEPT_BYTES_MAX = 128 << 10;
 
     /** The effect of an added record on the batches. */
     public enum Appended {
@@ -41,7 +41,7 @@ private static final int KEPT_BYTES_MAX = 128 << 10;
     private long openedMs = NONE;
     private int reservedBytes;
     private int grantedBytes;
-private boolean hasLargeArray;
+    private boolean hasLargeArray;
     /**
      * For a producer with a name: the sequences that were offered last, before that, added last, and before the open
      * batch.
@@ -172,7 +172,7 @@ private boolean hasLargeArray;
                 new ProducerBatch(bytes, Arrays.copyOf(outcomes, count), count, openedMs, reservedBytes, openedAfter));
         Arrays.fill(outcomes, 0, count, null);
         hasLargeArray |= builder.sizeBytes() > KEPT_BYTES_MAX;
-builder.reset();
+        builder.reset();
         reservedBytes = 0;
         openedMs = NONE;
     }
@@ -191,10 +191,10 @@ builder.reset();
             close();
         }
         if (hasLargeArray && namedId != SenderConfig.NO_NAME && builder.isEmpty()) {
-builder = new BatchBuilder(batchBytes);
-hasLargeArray = false;
-}
-return closed.poll();
+            builder = new BatchBuilder(batchBytes);
+            hasLargeArray = false;
+        }
+        return closed.poll();
     }
 
     @Override

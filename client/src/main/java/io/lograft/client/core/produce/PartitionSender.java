@@ -63,8 +63,8 @@ public final class PartitionSender {
     /** All brokers understand batches that leave sequences out. */
     private boolean takesGaps;
 
-/** For a producer with a name: its last batch was new, and no batch is left of those that had to be sent again. */
-private boolean isPipelining;
+    /** For a producer with a name: its last batch was new, and no batch is left of those that had to be sent again. */
+    private boolean isPipelining;
 
     public PartitionSender(TopicPartition partition, SenderConfig config, BatchSource source) {
         this.partition = partition;
@@ -152,7 +152,7 @@ private boolean isPipelining;
         if (unacknowledged.remove(event.batch())) {
             failures = 0;
             lastWritten = Math.max(lastWritten, event.batch().lastSequence());
-isPipelining = !event.ack().isDuplicate() && (isPipelining || unacknowledged.isEmpty());
+            isPipelining = !event.ack().isDuplicate() && (isPipelining || unacknowledged.isEmpty());
             effects.add(new SenderEffect.Acknowledge(event.batch(), event.ack()));
         }
     }
@@ -223,7 +223,7 @@ isPipelining = !event.ack().isDuplicate() && (isPipelining || unacknowledged.isE
 
     /** Nothing is outstanding any more; everything is to be sent again. */
     private void recall(boolean mayBeWritten) {
-isPipelining = false;
+        isPipelining = false;
         for (ProducerBatch batch : unacknowledged) {
             batch.isUncertain |= batch.isOutstanding && mayBeWritten;
             batch.isOutstanding = false;
@@ -384,13 +384,18 @@ isPipelining = false;
             }
             unacknowledged.add(next);
         }
-        if (!unacknowledged.peek().isOutstanding) { while (!takesGaps && unacknowledged.peek().leavesOut()) { replaceByHalves(unacknowledged.peek()); } send(unacknowledged.peek(), nowMs, effects); }
-// Each batch names the one before it, and the leader refuses it if that one is missing.
-while (isPipelining && takesGaps && unacknowledged.size() < config.inFlightMax() && source.hasClosed()) {
-ProducerBatch next = source.take(false);
-unacknowledged.add(next);
-send(next, nowMs, effects);
-}
+        if (!unacknowledged.peek().isOutstanding) {
+            while (!takesGaps && unacknowledged.peek().leavesOut()) {
+                replaceByHalves(unacknowledged.peek());
+            }
+            send(unacknowledged.peek(), nowMs, effects);
+        }
+        // Each batch names the one before it, and the leader refuses it if that one is missing.
+        while (isPipelining && takesGaps && unacknowledged.size() < config.inFlightMax() && source.hasClosed()) {
+            ProducerBatch next = source.take(false);
+            unacknowledged.add(next);
+            send(next, nowMs, effects);
+        }
     }
 
     private int inFlightMax() {

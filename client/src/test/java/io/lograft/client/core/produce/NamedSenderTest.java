@@ -211,45 +211,50 @@ class NamedSenderTest {
         assertThat(outcomes).endsWith("10 REQUEST_TIMED_OUT");
     }
 
-@Test
-void fiveFullBatchesAreInFlightAndEachNamesTheOneBefore() {
-List<ProducerBatch> inFlight = fullBatches(2, 8);
-assertThat(inFlight).extracting(ProducerBatch::previousSequence).containsExactly(1L, 2L, 3L, 4L, 5L);
-assertThat(sent(acknowledge(inFlight.get(0), 1))).extracting(ProducerBatch::firstSequence).containsExactly(7L);
-}
+    @Test
+    void fiveFullBatchesAreInFlightAndEachNamesTheOneBefore() {
+        List<ProducerBatch> inFlight = fullBatches(2, 8);
+        assertThat(inFlight).extracting(ProducerBatch::previousSequence).containsExactly(1L, 2L, 3L, 4L, 5L);
+        assertThat(sent(acknowledge(inFlight.get(0), 1)))
+                .extracting(ProducerBatch::firstSequence)
+                .containsExactly(7L);
+    }
 
-@Test
-void batchesThatWereRefusedBehindABadRecordGoAgainOneByOne() {
-List<ProducerBatch> inFlight = fullBatches(2, 4);
-SenderEvent late = new SenderEvent.Refused(inFlight.get(1), inFlight.get(1).correlationId(), new Failure(ErrorCode.LOG_TRUNCATED, "no"));
-assertThat(sent(refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE))).extracting(ProducerBatch::previousSequence).containsExactly(1L);
-on(late);
-refuse(inFlight.get(2), ErrorCode.LOG_TRUNCATED);
-assertThat(sent(acknowledge(inFlight.get(1), 1))).containsExactly(inFlight.get(2));
-acknowledge(inFlight.get(2), 2);
-assertThat(outcomes).containsExactly("1@0", "2 RECORD_TOO_LARGE", "3@1", "4@2");
-}
+    @Test
+    void batchesThatWereRefusedBehindABadRecordGoAgainOneByOne() {
+        List<ProducerBatch> inFlight = fullBatches(2, 4);
+        SenderEvent late = new SenderEvent.Refused(
+                inFlight.get(1), inFlight.get(1).correlationId(), new Failure(ErrorCode.LOG_TRUNCATED, "no"));
+        assertThat(sent(refuse(inFlight.get(0), ErrorCode.RECORD_TOO_LARGE)))
+                .extracting(ProducerBatch::previousSequence)
+                .containsExactly(1L);
+        on(late);
+        refuse(inFlight.get(2), ErrorCode.LOG_TRUNCATED);
+        assertThat(sent(acknowledge(inFlight.get(1), 1))).containsExactly(inFlight.get(2));
+        acknowledge(inFlight.get(2), 2);
+        assertThat(outcomes).containsExactly("1@0", "2 RECORD_TOO_LARGE", "3@1", "4@2");
+    }
 
-@Test
-void aRefusalThatOvertakesItsCauseDoesNotStopTheProducer() {
-List<ProducerBatch> inFlight = fullBatches(2, 3);
-refuse(inFlight.get(1), ErrorCode.LOG_TRUNCATED);
-refuse(inFlight.get(0), ErrorCode.BUSY);
-nowMs += DELIVERY_MS / 2;
-assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(inFlight.get(0));
-assertThat(sent(acknowledge(inFlight.get(0), 1))).containsExactly(inFlight.get(1));
-}
+    @Test
+    void aRefusalThatOvertakesItsCauseDoesNotStopTheProducer() {
+        List<ProducerBatch> inFlight = fullBatches(2, 3);
+        refuse(inFlight.get(1), ErrorCode.LOG_TRUNCATED);
+        refuse(inFlight.get(0), ErrorCode.BUSY);
+        nowMs += DELIVERY_MS / 2;
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).containsExactly(inFlight.get(0));
+        assertThat(sent(acknowledge(inFlight.get(0), 1))).containsExactly(inFlight.get(1));
+    }
 
-/** Returns those that leave when sequence 1 is acknowledged. */
-private List<ProducerBatch> fullBatches(long first, long last) {
-on(SenderEvent.TakesGaps.INSTANCE);
-ProducerBatch before = sent(add(1)).get(0);
-for (long sequence = first; sequence <= last; sequence++) {
-assertThat(sent(add(sequence))).isEmpty();
-source.close();
-}
-return sent(acknowledge(before, 0));
-}
+    /** Returns those that leave when sequence 1 is acknowledged. */
+    private List<ProducerBatch> fullBatches(long first, long last) {
+        on(SenderEvent.TakesGaps.INSTANCE);
+        ProducerBatch before = sent(add(1)).get(0);
+        for (long sequence = first; sequence <= last; sequence++) {
+            assertThat(sent(add(sequence))).isEmpty();
+            source.close();
+        }
+        return sent(acknowledge(before, 0));
+    }
 
     private ProducerBatch batchOf(long first, int count) {
         ProducerBatch before = sent(add(1)).get(0);

@@ -116,7 +116,9 @@ final class ConfigAssembly {
                 listeners.http(),
                 advertised,
                 values.optional(ConfigKeys.EXTERNAL_ADDRESSES).orElse(Map.of()),
-                kafka(listeners.kafka()), connections(), values.optional(NetworkSettingTable.THREADS_PER_POOL));
+                kafka(listeners.kafka()),
+                connections(),
+                values.optional(NetworkSettingTable.THREADS_PER_POOL));
     }
 
     private ConnectionConfig connections() throws ConfigException {

@@ -1,9 +1,9 @@
 package io.lograft.broker.app.config;
 
-import java.util.Optional;
 import io.lograft.broker.budget.ConnectionConfig;
 import io.lograft.model.BrokerId;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Where the broker listens.
@@ -24,7 +24,8 @@ public record NetworkConfig(
         HostPort advertised,
         Map<BrokerId, HostPort> external,
         KafkaConfig kafka,
-        ConnectionConfig connections, Optional<Integer> threadsPerPool) {
+        ConnectionConfig connections,
+        Optional<Integer> threadsPerPool) {
     public NetworkConfig {
         external = Map.copyOf(external);
         if (advertised.host().isEmpty()) {

@@ -1,8 +1,8 @@
 package io.lograft.broker.app.process;
 
-import java.util.Optional;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryManagerMXBean;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
  * @param threadsPerPool the operator's choice, which replaces the rule
  */
 public record Resources(int cores, long heapBytesMax, Optional<Integer> threadsPerPool) {
-/** Each thread keeps buffers that no budget counts. bin/jvm-options has the same rule for the JVM's own threads. */
-private static final long HEAP_BYTES_PER_THREAD = 64 << 20;
+    /** Each thread keeps buffers that no budget counts. bin/jvm-options has the same rule for the JVM's own threads. */
+    private static final long HEAP_BYTES_PER_THREAD = 64 << 20;
 
     public static Resources ofThisProcess(Optional<Integer> threadsPerPool) {
         Runtime runtime = Runtime.getRuntime();
@@ -21,7 +21,8 @@ private static final long HEAP_BYTES_PER_THREAD = 64 << 20;
 
     /** For fetches, for groups and for codecs, each. */
     public int loops() {
-        return threadsPerPool.orElse(Math.clamp(Math.ceilDiv(heapBytesMax, HEAP_BYTES_PER_THREAD), 2, Math.max(2, cores)));
+        return threadsPerPool.orElse(
+                Math.clamp(Math.ceilDiv(heapBytesMax, HEAP_BYTES_PER_THREAD), 2, Math.max(2, cores)));
     }
 
     /**
@@ -34,10 +35,11 @@ private static final long HEAP_BYTES_PER_THREAD = 64 << 20;
 
     /** The line for the broker's log. */
     public String describe() {
-return describeMachine() + "; threads for the network and its partitions: " + writeLoops() + ", for fetches, groups and codecs: " + loops() + " each";
-}
+        return describeMachine() + "; threads for the network and its partitions: " + writeLoops()
+                + ", for fetches, groups and codecs: " + loops() + " each";
+    }
 
-String describeMachine() {
+    String describeMachine() {
         String collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .map(MemoryManagerMXBean::getName)
                 .collect(Collectors.joining(", "));

@@ -26,7 +26,6 @@ import io.lograft.broker.api.storage.LogDirectoryServiceApi;
 import io.lograft.broker.api.transaction.TransactionServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
 import io.lograft.broker.app.member.ImageFacts;
-import io.lograft.broker.app.process.Resources;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
@@ -152,19 +151,15 @@ public final class NodeServices {
         session.addListener((before, now, records) ->
                 fencing.changed(before, now, threads.metadata().clock().wallMs()));
         long heapBytesMax = Runtime.getRuntime().maxMemory();
-ProduceBacklog backlog = new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax);
-backlog.watchStallsOn(threads.metadata());
+        ProduceBacklog backlog = new ProduceBacklog(shared.limits().inFlightBytesMax(), heapBytesMax);
+        backlog.watchStallsOn(threads.metadata());
         List<BindableService> services = new ArrayList<>(parts.controller().services());
         services.addAll(List.of(
                 parts.followers(),
                 shared.transactionCoordinators().peerService(),
                 shared.queues().peerService(),
                 new ProduceServiceApi(
-                        new ProduceServiceApi.Environment(
-                                shared.intakes(),
-                                parts.facts(),
-                                shared.limits(),
-                                backlog),
+                        new ProduceServiceApi.Environment(shared.intakes(), parts.facts(), shared.limits(), backlog),
                         shared.producerIds()),
                 new FetchServiceApi(
                         new FetchSession.Environment(

@@ -263,8 +263,12 @@ final class MirrorFetcher implements MirrorLoop.Work {
         if (reads.isEmpty()) {
             return;
         }
-        long brokerCount = wanted.stream().mapToInt(copy -> copy.leader().broker()).distinct().count();
-int bytesMax = MirrorFetchSize.of(Runtime.getRuntime().maxMemory() / brokerCount, reads.size(), mirror.throttleBytesPerSecond());
+        long brokerCount = wanted.stream()
+                .mapToInt(copy -> copy.leader().broker())
+                .distinct()
+                .count();
+        int bytesMax = MirrorFetchSize.of(
+                Runtime.getRuntime().maxMemory() / brokerCount, reads.size(), mirror.throttleBytesPerSecond());
         busyBrokers.add(broker);
         var unused = loop.source()
                 .fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)

@@ -1,13 +1,16 @@
 package io.lograft.broker.mirror.runtime;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class MirrorFetchSizeTest {
-@ParameterizedTest
-@CsvSource({"85, 8, 0, 4", "512, 8, 0, 8", "8192, 8, 0, 16", "8192, 1, 0, 4", "8192, 8, 4, 1"})
-void aFetchGrowsWithTheHeapAndThePartitionsUpToTheThrottle(long heapMib, int partitions, long throttleMib, int expectedMib) {
-assertThat(MirrorFetchSize.of(heapMib << 20, partitions, throttleMib << 20)).isEqualTo(expectedMib << 20);
-}
+    @ParameterizedTest
+    @CsvSource({"85, 8, 0, 4", "512, 8, 0, 8", "8192, 8, 0, 16", "8192, 1, 0, 4", "8192, 8, 4, 1"})
+    void aFetchGrowsWithTheHeapAndThePartitionsUpToTheThrottle(
+            long heapMib, int partitions, long throttleMib, int expectedMib) {
+        assertThat(MirrorFetchSize.of(heapMib << 20, partitions, throttleMib << 20))
+                .isEqualTo(expectedMib << 20);
+    }
 }

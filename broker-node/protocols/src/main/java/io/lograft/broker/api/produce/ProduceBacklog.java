@@ -1,7 +1,7 @@
 package io.lograft.broker.api.produce;
 
-import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.budget.MemoryUse;
+import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.FifoByteBudget;
 
 /**
@@ -14,7 +14,7 @@ public final class ProduceBacklog {
     /** A stream with no more than this unanswered has room of its own, and does not queue behind others' full buffers. */
     static final int MODEST_BYTES_MAX = 64 << 10;
 
-private static final long LOOK_MS = 250;
+    private static final long LOOK_MS = 250;
     private static final int ORDINARY_PER_MODEST = 4;
 
     /** What becomes of a request. Exactly one method is called. */
@@ -32,7 +32,7 @@ private static final long LOOK_MS = 250;
     private final FifoByteBudget ordinary;
     private final FifoByteBudget modest;
     private final FifoByteBudget queue;
-private final StalledPartitions stalled;
+    private final StalledPartitions stalled;
 
     public ProduceBacklog(long streamBytesMax, long heapBytesMax) {
         // One stream alone is to fill only half of the room.
@@ -42,17 +42,17 @@ private final StalledPartitions stalled;
         this.ordinary = new FifoByteBudget(2 * this.streamBytesMax);
         this.modest = new FifoByteBudget(2 * this.streamBytesMax / ORDINARY_PER_MODEST);
         long queueBytesMax = MemoryUse.PRODUCE_WAITING.bytesOf(heapBytesMax);
-this.queue = new FifoByteBudget(queueBytesMax);
-this.stalled = new StalledPartitions(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
-}
+        this.queue = new FifoByteBudget(queueBytesMax);
+        this.stalled = new StalledPartitions(queue, Math.min(2 * this.streamBytesMax, queueBytesMax / 2));
+    }
 
-/** Looks for stalled partitions from now on. No disk may hold up this loop. */
-public void watchStallsOn(EventLoop loop) {
-loop.scheduleEvery(LOOK_MS, stalled::look);
-}
+    /** Looks for stalled partitions from now on. No disk may hold up this loop. */
+    public void watchStallsOn(EventLoop loop) {
+        loop.scheduleEvery(LOOK_MS, stalled::look);
+    }
 
-StalledPartitions stalled() {
-return stalled;
+    StalledPartitions stalled() {
+        return stalled;
     }
 
     /** No more is to be read from a stream with so many unanswered bytes. */

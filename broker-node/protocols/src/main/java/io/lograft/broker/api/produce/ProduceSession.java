@@ -1,6 +1,5 @@
 package io.lograft.broker.api.produce;
 
-import java.util.function.Consumer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -27,6 +26,7 @@ import io.lograft.wire.WireBytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,41 +123,45 @@ final class ProduceSession implements StreamObserver<ProduceRequest>, Flushable 
         }
     }
 
-private void accept(ProduceBatch request, FifoByteBudget budget) {
-int size = request.getRecords().size();
-Runnable release = () -> {
-budget.release(size);
-released(size);
-};
-ProduceIntake.Reply reply = answerTo(request, outcome -> release.run());
-partitionOf(request, reply).ifPresent(partition -> {
-if (acks(request) == RequiredAcks.ALL) {
-acceptUnlessStalled(request, partition, release);
-} else {
-handOver(request, partition, reply);
-}
-});
-}
+    private void accept(ProduceBatch request, FifoByteBudget budget) {
+        int size = request.getRecords().size();
+        Runnable release = () -> {
+            budget.release(size);
+            released(size);
+        };
+        ProduceIntake.Reply reply = answerTo(request, outcome -> release.run());
+        partitionOf(request, reply).ifPresent(partition -> {
+            if (acks(request) == RequiredAcks.ALL) {
+                acceptUnlessStalled(request, partition, release);
+            } else {
+                handOver(request, partition, reply);
+            }
+        });
+    }
 
-private void acceptUnlessStalled(ProduceBatch request, PartitionId partition, Runnable release) {
-var pending = new StalledPartitions.PendingBatch(partition, request.getRecords().size(), () -> {
-release.run();
-resume();
-});
-if (!backlog.stalled().tryAdd(pending)) {
-intake.refuseAsBusy(partition, "the partition commits nothing, and too many batches wait for it", answerTo(request, outcome -> release.run()));
-return;
-}
-handOver(request, partition, answerTo(request, outcome -> {
-if (backlog.stalled().answered(pending, outcome)) {
-release.run();
-}
-}));
-}
+    private void acceptUnlessStalled(ProduceBatch request, PartitionId partition, Runnable release) {
+        var pending = new StalledPartitions.PendingBatch(
+                partition, request.getRecords().size(), () -> {
+                    release.run();
+                    resume();
+                });
+        if (!backlog.stalled().tryAdd(pending)) {
+            intake.refuseAsBusy(
+                    partition,
+                    "the partition commits nothing, and too many batches wait for it",
+                    answerTo(request, outcome -> release.run()));
+            return;
+        }
+        handOver(request, partition, answerTo(request, outcome -> {
+            if (backlog.stalled().answered(pending, outcome)) {
+                release.run();
+            }
+        }));
+    }
 
-private void handOver(ProduceBatch request, PartitionId partition, ProduceIntake.Reply reply) {
-try {
-intake.accept(batchOf(request, partition), caller, reply);
+    private void handOver(ProduceBatch request, PartitionId partition, ProduceIntake.Reply reply) {
+        try {
+            intake.accept(batchOf(request, partition), caller, reply);
         } catch (RuntimeException failed) {
             // Nothing that a client sends may keep the room, or end a loop that others share.
             LOG.error("a produced batch could not be checked", failed);
@@ -180,7 +184,8 @@ intake.accept(batchOf(request, partition), caller, reply);
     }
 
     private void refuse(ProduceBatch request) {
-        ProduceIntake.Reply reply = answerTo(request, outcome -> released(request.getRecords().size()));
+        ProduceIntake.Reply reply =
+                answerTo(request, outcome -> released(request.getRecords().size()));
         partitionOf(request, reply)
                 .ifPresent(partition ->
                         intake.refuseAsBusy(partition, "too many producers are waiting on this broker", reply));
@@ -190,7 +195,10 @@ intake.accept(batchOf(request, partition), caller, reply);
     private ProduceIntake.Reply answerTo(ProduceBatch request, Consumer<ProduceOutcome> first) {
         long correlationId = request.getCorrelationId();
         RequiredAcks acks = acks(request);
-        return (outcome, appendTimeMs) -> { first.accept(outcome); completed(correlationId, acks, outcome, appendTimeMs); };
+        return (outcome, appendTimeMs) -> {
+            first.accept(outcome);
+            completed(correlationId, acks, outcome, appendTimeMs);
+        };
     }
 
     /** Empty, and the batch is refused, where it names none. */
@@ -262,9 +270,11 @@ intake.accept(batchOf(request, partition), caller, reply);
         ended();
     }
 
-    private synchronized void released(int size) { inFlightBytes -= size; }
+    private synchronized void released(int size) {
+        inFlightBytes -= size;
+    }
 
-private synchronized void ended() {
+    private synchronized void ended() {
         inFlightBatches--;
     }
 

@@ -3,12 +3,12 @@ package io.lograft.broker.api.produce;
 import io.lograft.broker.concurrent.FifoByteBudget;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.model.PartitionId;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.HashMap;
-import java.util.Set;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Keeps a partition that commits nothing from filling the {@link ProduceBacklog}, and its producers' streams. Its batches
@@ -39,7 +39,7 @@ final class StalledPartitions {
         private int looks;
     }
 
-private final FifoByteBudget queue;
+    private final FifoByteBudget queue;
     private final long bytesMax;
 
     // Guarded by this object's monitor.
@@ -47,8 +47,8 @@ private final FifoByteBudget queue;
     private long movedBytes;
 
     /** Takes at most {@code bytesMax} of the queue. */
-StalledPartitions(FifoByteBudget queue, long bytesMax) {
-this.queue = queue;
+    StalledPartitions(FifoByteBudget queue, long bytesMax) {
+        this.queue = queue;
         this.bytesMax = bytesMax;
     }
 
@@ -75,7 +75,10 @@ this.queue = queue;
             partitions.remove(batch.partition);
         }
         boolean isInBacklog = progress.inBacklog.remove(batch);
-        if (!isInBacklog) { movedBytes -= batch.sizeBytes; queue.release(batch.sizeBytes); }
+        if (!isInBacklog) {
+            movedBytes -= batch.sizeBytes;
+            queue.release(batch.sizeBytes);
+        }
         return isInBacklog;
     }
 

@@ -1,7 +1,5 @@
 package io.lograft.broker.api.produce;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -25,6 +23,8 @@ import io.lograft.wire.WireBytes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,47 +163,54 @@ final class ProduceSessionTest {
         assertThat(writer.results()).singleElement().matches(ProduceResult::hasFailure);
     }
 
-@Test
-void aStalledPartitionHoldsUpNeitherItsStreamNorOthers() {
-Writer stalled = new Writer();
-while (stalled.isAsked()) {
-stalled.send(BATCH, BATCH);
-}
-Writer queued = flood(ADMITTED - stalled.sent + 1).getLast();
-look(StalledPartitions.LOOKS_MAX - 1);
-assertThat(List.of(stalled, queued)).noneMatch(Writer::isAsked);
+    @Test
+    void aStalledPartitionHoldsUpNeitherItsStreamNorOthers() {
+        Writer stalled = new Writer();
+        while (stalled.isAsked()) {
+            stalled.send(BATCH, BATCH);
+        }
+        Writer queued = flood(ADMITTED - stalled.sent + 1).getLast();
+        look(StalledPartitions.LOOKS_MAX - 1);
+        assertThat(List.of(stalled, queued)).noneMatch(Writer::isAsked);
 
-look(1);
+        look(1);
 
-assertThat(stalled.isAsked()).isTrue();
-stalled.send(BATCH);
-stalled.partition = 1_000;
-stalled.send(BATCH, BATCH);
-assertThat(stalled.results().map(result -> ErrorCodes.fromProto(result.getFailure().getCode()) == ErrorCode.BUSY))
-.as("only the stalled partition is busy").containsExactly(true, false, false);
-work();
-assertThat(stalled.results().skip(3)).isNotEmpty().noneMatch(ProduceResult::hasFailure);
-List<Writer> later = flood(ADMITTED + QUEUED);
-assertThat(later).as("each batch was released once").filteredOn(Writer::isAsked).hasSize(ADMITTED);
-}
+        assertThat(stalled.isAsked()).isTrue();
+        stalled.send(BATCH);
+        stalled.partition = 1_000;
+        stalled.send(BATCH, BATCH);
+        assertThat(stalled.results()
+                        .map(result -> ErrorCodes.fromProto(result.getFailure().getCode()) == ErrorCode.BUSY))
+                .as("only the stalled partition is busy")
+                .containsExactly(true, false, false);
+        work();
+        assertThat(stalled.results().skip(3)).isNotEmpty().noneMatch(ProduceResult::hasFailure);
+        List<Writer> later = flood(ADMITTED + QUEUED);
+        assertThat(later)
+                .as("each batch was released once")
+                .filteredOn(Writer::isAsked)
+                .hasSize(ADMITTED);
+    }
 
-@Test
-void aPartitionThatCommitsSlowlyKeepsItsBatchesInTheBacklog() {
-Writer first = new Writer();
-StalledPartitions stalled = environment.backlog().stalled();
-AtomicBoolean hasLeft = new AtomicBoolean();
-assertThat(stalled.tryAdd(new StalledPartitions.PendingBatch(FuzzedBroker.LED, 1, () -> hasLeft.set(true)))).isTrue();
-for (int i = 0; i < 2; i++) {
-first.send(BATCH);
-look(StalledPartitions.LOOKS_MAX - 1);
-work();
-}
-assertThat(hasLeft).isFalse();
-}
+    @Test
+    void aPartitionThatCommitsSlowlyKeepsItsBatchesInTheBacklog() {
+        Writer first = new Writer();
+        StalledPartitions stalled = environment.backlog().stalled();
+        AtomicBoolean hasLeft = new AtomicBoolean();
+        assertThat(stalled.tryAdd(new StalledPartitions.PendingBatch(FuzzedBroker.LED, 1, () -> hasLeft.set(true))))
+                .isTrue();
+        for (int i = 0; i < 2; i++) {
+            first.send(BATCH);
+            look(StalledPartitions.LOOKS_MAX - 1);
+            work();
+        }
+        assertThat(hasLeft).isFalse();
+    }
 
-private void look(int times) {
-IntStream.range(0, times).forEach(time -> environment.backlog().stalled().look());
-}
+    private void look(int times) {
+        IntStream.range(0, times)
+                .forEach(time -> environment.backlog().stalled().look());
+    }
 
     private long logEnd() {
         return broker.registry().find(FuzzedBroker.LED).orElseThrow().log().logEndOffset();
@@ -226,14 +233,15 @@ IntStream.range(0, times).forEach(time -> environment.backlog().stalled().look()
         final StreamObserver<ProduceRequest> session = new ProduceSession(client, environment, 0);
         Acks acks = Acks.ACKS_ALL;
         int partition;
-private int sent;
+        private int sent;
 
         void send(ByteString... batches) {
             ProduceRequest.Builder request = ProduceRequest.newBuilder();
             for (ByteString batch : batches) {
                 request.addBatchesBuilder()
                         .setTopicId(WireBytes.topicId(FuzzedBroker.TOPIC))
-                        .setPartition(partition).setAcks(acks)
+                        .setPartition(partition)
+                        .setAcks(acks)
                         .setCurrentLeaderEpoch(FuzzedBroker.LEADER_EPOCH)
                         .setRecords(ByteString.copyFrom(batch.toByteArray()));
             }

@@ -72,11 +72,13 @@ public final class JournalDriver {
     // ---- rounds
 
     synchronized void add(List<Round> rounds) {
-waiting.addAll(rounds);
-}
+        waiting.addAll(rounds);
+    }
 
-/** Begins a block with the added rounds, unless one is being written. */
-void startIfNeeded() { synchronized (this) { if (isWriting || waiting.isEmpty()) {
+    /** Begins a block with the added rounds, unless one is being written. */
+    void startIfNeeded() {
+        synchronized (this) {
+            if (isWriting || waiting.isEmpty()) {
                 return;
             }
             isWriting = true;

@@ -79,7 +79,7 @@ public final class LoopContext {
         }
         if (!journalRounds.isEmpty()) {
             journal.add(journalRounds);
- loop.sendTogether(journal::startIfNeeded);
+            loop.sendTogether(journal::startIfNeeded);
             journalRounds.clear();
         }
         if (!touchedStreams.isEmpty()) {
