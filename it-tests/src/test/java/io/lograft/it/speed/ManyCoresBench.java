@@ -55,12 +55,15 @@ class ManyCoresBench {
         try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
             ReplicatedTopics.create(cluster.admin(), new NewTopic("keyed", 100, 3, Map.of()));
             ReplicatedTopics.create(cluster.admin(), new NewTopic("bulk", 6, 3, Map.of()));
+            ReplicatedTopics.create(cluster.admin(), new NewTopic("sdk", 6, 3, Map.of()));
         }
         String prefix = "threads of " + cores + " cores, ";
         run(prefix + "warming up", Load.keyed(3_000, WARM_UP_SECONDS));
         run(prefix + "5,000 keyed records a second", Load.keyed(5_000, SECONDS));
         run(prefix + "1,000 keyed records a second", Load.keyed(1_000, SECONDS));
-        run(prefix + "1 KiB at full speed", new Load("bulk", 1_024, 128 << 10, Integer.MAX_VALUE, 600_000));
+        run(prefix + "1 KiB at full speed", new Load("bulk", 1_024, 128 << 10, Integer.MAX_VALUE, 400_000));
+        FarClient.main(new String[] {brokers.bootstrap(), "sdk"});
+        System.out.println(prefix + "resident at most: " + BrokerCosts.residentMegabytesMax(brokers) + " MB");
     }
 
     private void run(String title, Load load) throws Exception {
@@ -85,8 +88,7 @@ class ManyCoresBench {
             }
             writing.join();
             assertThat(read).isEqualTo(load.count());
-            System.out.println(title + ": " + BrokerCosts.of(brokers).forEachSince(before, read) + "; resident so far: "
-                    + BrokerCosts.residentMegabytesMax(brokers) + " MB");
+            System.out.println(title + ": " + BrokerCosts.of(brokers).forEachSince(before, read));
         }
     }
 

@@ -1,0 +1,107 @@
+package io.lograft.it.speed;
+
+import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Shell;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Rates over links with a round trip of 60 ms, or of {@code -Dbench.round.trip.ms}. Broker 1 leads all partitions. The
+ * topics have {@code flush.mode=os}, so that the disk is not the limit. It needs root, and Python with grpcio.
+ */
+class LongLinkBench {
+    private static final Duration ROUND_TRIP = Duration.ofMillis(Long.getLong("bench.round.trip.ms", 60));
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int PARTITIONS = 8;
+
+    /** As the manual advises for long links. */
+    private static final String SOCKET_BUFFERS = "echo 4096 131072 33554432 | tee /proc/sys/net/ipv4/tcp_[rw]mem";
+
+    @RegisterExtension
+    final ClusterProcesses brokers = ClusterProcesses.onHosts(3).withKafka().byLauncher("-Xmx1g");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Timeout(600)
+    void rates() throws Exception {
+        brokers.start(directory);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()))) {
+            admin.createTopics(List.of(topic("alone", List.of(1)), topic("copied", List.of(1, 2, 3))))
+                    .all()
+                    .get();
+        }
+        for (int id : brokers.ids()) {
+            on(id, "sh", "-c", SOCKET_BUFFERS);
+            brokers.hosts().delay(id, id % 3 + 1, ROUND_TRIP);
+        }
+        replicate();
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        System.out.print(on(
+                2,
+                java,
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xms512m",
+                "-cp",
+                ClusterProcesses.todaysClassPath(),
+                FarClient.class.getName(),
+                brokers.address(1),
+                "alone"));
+
+        // Both hops are long: from Python to its broker, and from there to the leader.
+        String python = on(3, "examples/python-with", "grpc", "google.protobuf").strip();
+        on(3, "client/python/assemble", directory.toString());
+        System.out.print(
+                on(3, "env", "PYTHONPATH=" + directory, python, "bench/clients/far.py", brokers.address(2), "alone"));
+    }
+
+    /** The producer is near the leader, and has more in flight than the link needs. */
+    private void replicate() throws Exception {
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                brokers.kafkaAddress(1),
+                "batch.size",
+                1_000_000,
+                "max.request.size",
+                4_000_000,
+                "linger.ms",
+                20);
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            FarClient.measure(
+                    "replication",
+                    FarClient.writing(() -> producer.send(new ProducerRecord<>("copied", FarClient.VALUE))));
+        }
+    }
+
+    private static NewTopic topic(String name, List<Integer> replicas) {
+        Map<Integer, List<Integer>> places = new HashMap<>();
+        IntStream.range(0, PARTITIONS).forEach(partition -> places.put(partition, replicas));
+        return new NewTopic(name, places)
+                .configs(Map.of("flush.mode", "os", "min.insync.replicas", Integer.toString(replicas.size())));
+    }
+
+    private String on(int host, String... command) throws Exception {
+        return Shell.inRoot()
+                .run(
+                        PATIENCE,
+                        Stream.concat(brokers.hosts().prefix(host).stream(), Stream.of(command))
+                                .toArray(String[]::new))
+                .orFail();
+    }
+}
