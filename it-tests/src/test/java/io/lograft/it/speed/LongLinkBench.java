@@ -40,17 +40,20 @@ class LongLinkBench {
     @Test
     @Timeout(600)
     void rates() throws Exception {
-        brokers.start(directory);
+        // TCP remembers the shortest round trip of a connection, so the links are long before any is opened.
+        brokers.startSome(List.of(), directory);
+        for (int id : brokers.ids()) {
+            on(id, "sh", "-c", SOCKET_BUFFERS);
+            brokers.hosts().delay(id, id % 3 + 1, ROUND_TRIP);
+        }
+        brokers.restart(brokers.ids());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers.kafkaBootstrap()))) {
             admin.createTopics(List.of(topic("alone", List.of(1)), topic("copied", List.of(1, 2, 3))))
                     .all()
                     .get();
         }
-        for (int id : brokers.ids()) {
-            on(id, "sh", "-c", SOCKET_BUFFERS);
-            brokers.hosts().delay(id, id % 3 + 1, ROUND_TRIP);
-        }
-        replicate();
+        replicate("warming up");
+        replicate("replication");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         System.out.print(on(
                 2,
@@ -72,7 +75,7 @@ class LongLinkBench {
     }
 
     /** The producer is near the leader, and has more in flight than the link needs. */
-    private void replicate() throws Exception {
+    private void replicate(String title) throws Exception {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
                 brokers.kafkaAddress(1),
@@ -84,8 +87,7 @@ class LongLinkBench {
                 20);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             FarClient.measure(
-                    "replication",
-                    FarClient.writing(() -> producer.send(new ProducerRecord<>("copied", FarClient.VALUE))));
+                    title, FarClient.writing(() -> producer.send(new ProducerRecord<>("copied", FarClient.VALUE))));
         }
     }
 

@@ -31,12 +31,7 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
         this.addresses = addresses;
     }
 
-    /** Channels to the same brokers that share no connection with these. The caller closes them. */
-    public PeerChannels separate() {
-        return new PeerChannels(dialer, addresses);
-    }
-
-    /** The same for relayed calls. */
+    /** Channels for relayed calls to the same brokers. They share no connection with these. The caller closes them. */
     public PeerChannels forRelays() {
         return new PeerChannels(dialer.forRelays(), addresses);
     }
