@@ -4,6 +4,7 @@ import io.lograft.cli.CliContext;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.Result;
 import io.lograft.client.Admin;
+import io.lograft.client.ClusterDescription;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftException;
 import io.lograft.client.TopicDescription;
@@ -36,7 +37,8 @@ public final class SafeToStopCommand implements Callable<Integer> {
         CliContext context = CliContext.of(spec);
         try (Lograft cluster = context.connect()) {
             Admin admin = cluster.admin();
-            if (admin.describeCluster().brokers().stream().noneMatch(known -> known.id() == broker)) {
+            List<ClusterDescription.Broker> brokers = admin.describeCluster().brokers();
+            if (brokers.stream().noneMatch(known -> known.id() == broker)) {
                 throw new LograftException(ErrorCode.UNKNOWN_BROKER, "no broker has registered as " + broker);
             }
             List<String> names =
@@ -47,7 +49,7 @@ public final class SafeToStopCommand implements Callable<Integer> {
                         ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                         "not all topics and their settings were shown; this command needs the role viewer");
             }
-            List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum());
+            List<String> troubles = StopSafety.troubles(broker, topics, admin.describeQuorum(), brokers);
             record Safety(int brokerId, boolean safe, List<String> troubles) {}
             context.print(Result.of(new Safety(broker, troubles.isEmpty(), troubles), out -> {
                 if (troubles.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.lograft.cli.explain;
 
+import io.lograft.client.ClusterDescription;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.client.TopicDescription.Partition;
@@ -13,7 +14,11 @@ final class StopSafety {
     private StopSafety() {}
 
     /** One phrase for each trouble; empty where clients would notice nothing. */
-    static List<String> troubles(int broker, List<TopicDescription> topics, QuorumDescription quorum) {
+    static List<String> troubles(
+            int broker,
+            List<TopicDescription> topics,
+            QuorumDescription quorum,
+            List<ClusterDescription.Broker> brokers) {
         List<String> troubles = new ArrayList<>();
         List<String> leaderless =
                 names(topics, (topic, partition) -> partition.isr().equals(List.of(broker)));
@@ -30,6 +35,23 @@ final class StopSafety {
             troubles.add(Amount.of(refusing.size(), "partition") + " would refuse records with acks=all ("
                     + Amount.some(refusing) + ")");
         }
+        List<Integer> sick = brokers.stream()
+                .filter(StopSafety::stallsInItsIsrs)
+                .map(ClusterDescription.Broker::id)
+                .toList();
+        List<String> dependent = names(
+                topics,
+                (topic, partition) -> !sick.contains(broker)
+                        && partition.isr().contains(broker)
+                        && partition.isr().size() > minimum(topic, partition)
+                        && partition.isr().stream()
+                                        .filter(id -> !sick.contains(id))
+                                        .count()
+                                <= minimum(topic, partition));
+        if (!dependent.isEmpty()) {
+            troubles.add(Amount.of(dependent.size(), "partition") + " would depend on a sick broker ("
+                    + Amount.some(dependent) + ")");
+        }
         boolean isVoter = quorum.voters().stream().anyMatch(voter -> voter.brokerId() == broker);
         long others = quorum.voters().stream()
                 .filter(voter -> voter.brokerId() != broker && !voter.isSilent() && !voter.isStalled())
@@ -39,6 +61,15 @@ final class StopSafety {
                     + quorum.voters().size() + " voters would be left");
         }
         return troubles;
+    }
+
+    /** The ISRs already show the verdicts that the controller acts on. A slow disk still serves. */
+    private static boolean stallsInItsIsrs(ClusterDescription.Broker broker) {
+        return broker.sicknesses().stream()
+                .filter(sickness ->
+                        sickness.kind().equals("hung-disk") || sickness.kind().equals("stalled-loop"))
+                .anyMatch(sickness ->
+                        !sickness.isOnProbation() && !sickness.stage().equals("excluded"));
     }
 
     /** A partition with fewer replicas than its minimum needs all it has. */

@@ -2,9 +2,11 @@ package io.lograft.cli.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lograft.client.ClusterDescription;
 import io.lograft.client.QuorumDescription;
 import io.lograft.client.TopicDescription;
 import io.lograft.model.TopicId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,13 +53,14 @@ class StopSafetyTest {
 
     @Test
     void aWholeClusterMissesNobody() {
-        assertThat(StopSafety.troubles(2, topic(2, List.of(1, 2, 3)), quorum(0, 50, 50)))
+        assertThat(StopSafety.troubles(2, topic(2, List.of(1, 2, 3)), quorum(0, 50, 50), List.of()))
                 .isEmpty();
     }
 
     @Test
     void partitionsThatNeedTheBrokerAreNamed() {
-        assertThat(StopSafety.troubles(2, topic(2, List.of(1, 2), List.of(2), List.of(1, 3)), quorum(0, 50, 50)))
+        assertThat(StopSafety.troubles(
+                        2, topic(2, List.of(1, 2), List.of(2), List.of(1, 3)), quorum(0, 50, 50), List.of()))
                 .containsExactly(
                         "1 partition would have no leader (orders-1)",
                         "1 partition would refuse records with acks=all (orders-0)");
@@ -65,10 +68,23 @@ class StopSafetyTest {
 
     @Test
     void theLastMajorityOfVotersIsNeeded() {
-        assertThat(StopSafety.troubles(2, List.of(), quorum(0, 50, 9_000)))
+        assertThat(StopSafety.troubles(2, List.of(), quorum(0, 50, 9_000), List.of()))
                 .containsExactly("the metadata could no longer be changed: 1 of 3 voters would be left");
-        assertThat(StopSafety.troubles(3, List.of(), quorum(0, 50, 9_000)))
+        assertThat(StopSafety.troubles(3, List.of(), quorum(0, 50, 9_000), List.of()))
                 .as("it is silent already")
                 .isEmpty();
+    }
+
+    @Test
+    void aHungReplicaThatIsStillInSyncIsNoSpare() {
+        ClusterDescription.Sickness hung =
+                new ClusterDescription.Sickness("hung-disk", "advised", "d", "it hangs", Instant.EPOCH);
+        List<ClusterDescription.Broker> brokers = List.of(new ClusterDescription.Broker(
+                3, "host", 7400, false, 5, true, false, 1, 0, false, 0, 0, "", false, List.of(hung)));
+        List<TopicDescription> topics = topic(2, List.of(1, 2, 3));
+
+        assertThat(StopSafety.troubles(2, topics, quorum(0, 50, 50), brokers))
+                .containsExactly("1 partition would depend on a sick broker (orders-0)");
+        assertThat(StopSafety.troubles(3, topics, quorum(0, 50, 50), brokers)).isEmpty();
     }
 }

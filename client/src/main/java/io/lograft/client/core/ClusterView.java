@@ -21,9 +21,24 @@ public record ClusterView(
     /** Nothing is known yet. */
     public static final ClusterView EMPTY = new ClusterView("", 0, -1, Map.of(), Map.of());
 
-    /** A broker's address as it told it, and its rack, which is empty for none. */
+    /**
+     * A broker's address as it told it, and its rack, which is empty for none.
+     *
+     * @param isBlocked the controller has moved its leaderships away, because a network thread of it stands still
+     */
     public record Broker(
-            int id, String host, int port, boolean isFenced, String rack, Optional<ServerAddress> external) {
+            int id,
+            String host,
+            int port,
+            boolean isFenced,
+            String rack,
+            Optional<ServerAddress> external,
+            boolean isBlocked) {
+        /** One that is not blocked. */
+        public Broker(int id, String host, int port, boolean isFenced, String rack, Optional<ServerAddress> external) {
+            this(id, host, port, isFenced, rack, external, false);
+        }
+
         /** Without an address for clients outside the brokers' network. */
         public Broker(int id, String host, int port, boolean isFenced, String rack) {
             this(id, host, port, isFenced, rack, Optional.empty());
@@ -63,6 +78,17 @@ public record ClusterView(
         public Partition(int leader, int leaderEpoch) {
             this(leader, leaderEpoch, List.of());
         }
+    }
+
+    /** The brokers that a question to all waits for. A blocked one counts as fenced, unless no other is live. */
+    public List<Integer> answeringBrokers() {
+        List<Broker> live =
+                brokers.values().stream().filter(broker -> !broker.isFenced()).toList();
+        boolean areAllBlocked = live.stream().allMatch(Broker::isBlocked);
+        return live.stream()
+                .filter(broker -> areAllBlocked || !broker.isBlocked())
+                .map(Broker::id)
+                .toList();
     }
 
     /** An in-sync follower in this rack; -1 if there is none, or if the leader is in that rack. */

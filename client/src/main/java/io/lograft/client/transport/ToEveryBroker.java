@@ -1,7 +1,6 @@
 package io.lograft.client.transport;
 
 import io.lograft.client.core.Attempts;
-import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.Route;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -10,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The route of one call to all brokers that are not fenced. If one fails, all are asked again, because a group may have
+ * The route of one call to all brokers that can answer. If one fails, all are asked again, because a group may have
  * moved between them meanwhile. Owned by: client loop.
  */
 final class ToEveryBroker<Q, R> implements Route<Map<Integer, R>> {
@@ -58,10 +57,7 @@ final class ToEveryBroker<Q, R> implements Route<Map<Integer, R>> {
         Failure earlier = lastFailure;
         lastFailure = null;
         Map<Integer, R> answers = new TreeMap<>();
-        List<Integer> brokers = metadata.view().brokers().values().stream()
-                .filter(broker -> !broker.isFenced())
-                .map(ClusterView.Broker::id)
-                .toList();
+        List<Integer> brokers = metadata.view().answeringBrokers();
         // One more, so that the attempt cannot end before all are asked.
         pending = brokers.size() + 1;
         for (int broker : brokers) {

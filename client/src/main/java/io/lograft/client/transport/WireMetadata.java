@@ -53,7 +53,10 @@ final class WireMetadata {
                 endpoint.getPort(),
                 message.getFenced(),
                 message.getRack(),
-                external);
+                external,
+                message.getSicknessesList().stream()
+                        .anyMatch(sickness -> sickness.getKind().equals("stalled-loop")
+                                && sickness.getStage().equals("excluded")));
     }
 
     private static ClusterView.Topic topic(TopicDescription message) {

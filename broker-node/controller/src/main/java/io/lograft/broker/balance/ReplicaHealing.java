@@ -99,7 +99,11 @@ final class ReplicaHealing {
         if (broker.isRetiring() || added.disk().peakShare(0) > layout.settings().abandonShare(partition.reason())) {
             return true;
         }
-        return broker.isAvailable() ? !broker.isAvailable(added.disk().id()) : situation.isSettled(broker);
+        return broker.isAvailable()
+                ? !broker.isAvailable(added.disk().id())
+                        || (!added.isInSync()
+                                && situation.staysSick(broker, added.disk().id()))
+                : situation.isSettled(broker);
     }
 
     /** Why a replica of the target may have to be replaced. */

@@ -1,6 +1,7 @@
 package io.lograft.broker.balance;
 
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -62,5 +63,13 @@ record Situation(ClusterImage image, BalanceSettings settings, BalanceMemory mem
     /** True if the broker has been available, or unavailable, for longer than a restart takes. */
     boolean isSettled(BrokerImage broker) {
         return nowMs - memory.unchangedSinceMs(broker.id()) >= settings.settleMs();
+    }
+
+    /** True if a verdict has kept the directory out of the ISRs for longer than a restart takes. */
+    boolean staysSick(BrokerImage broker, DirectoryId directory) {
+        return broker.verdicts().stream()
+                .anyMatch(verdict -> verdict.covers(directory)
+                        && verdict.stage() == HealthVerdict.Stage.EXCLUDED
+                        && nowMs - verdict.sinceMs() >= settings.settleMs());
     }
 }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.broker.balance.BalanceSettings.Mode;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.HealingState;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MoveReason;
 import io.lograft.metadata.command.PlannedMove;
@@ -148,6 +149,29 @@ final class BalancerTest {
         cluster.run(MINUTE);
         assertThat(cluster.partition(partition).replicaIds()).containsExactlyInAnyOrderElementsOf(ids(1, 2, 3));
         assertThat(cluster.partition(partition).isPinned()).isFalse();
+    }
+
+    @Test
+    void aCopyGoesElsewhereIfItsNewDiskStaysSick() {
+        SimulatedCluster cluster = new SimulatedCluster("---");
+        PartitionId partition = cluster.topic(1, 3, 100 * GB, 0);
+        cluster.add('-', 1_000 * GB);
+        cluster.kill(3);
+        cluster.run(20 * MINUTE);
+        cluster.add('-', 1_000 * GB);
+        HealthVerdict hung = new HealthVerdict(
+                cluster.disks(4).ids().getFirst(),
+                HealthVerdict.Kind.HUNG_DISK,
+                "it hangs",
+                HealthVerdict.Stage.EXCLUDED,
+                cluster.nowMs(),
+                15_000);
+        cluster.submit(new MetadataCommand.JudgeBroker(cluster.broker(4).ref(), List.of(hung)));
+
+        cluster.run(2 * MINUTE);
+        assertThat(cluster.partition(partition).isReplica(id(4))).isTrue();
+        cluster.run(HOUR);
+        assertThat(cluster.partition(partition).isr()).hasSameElementsAs(ids(1, 2, 5));
     }
 
     @Test

@@ -85,10 +85,20 @@ public record Move(TopicPartition partition, TopicDescription.Partition state, L
         return cluster.brokers().stream()
                 .filter(broker -> reassignment().targetReplicas().contains(broker.id()))
                 .filter(broker -> !state.isr().contains(broker.id()))
-                .filter(broker -> broker.isFenced() || broker.isDraining())
-                .map(broker -> "waits for broker " + broker.id()
-                        + (broker.isFenced() ? ", which is fenced" : ", which is drained until it restarts"))
+                .flatMap(broker ->
+                        whyNotInSync(broker)
+                                .map(why -> "waits for broker " + broker.id() + ", which is " + why)
+                                .stream())
                 .findFirst();
+    }
+
+    private static Optional<String> whyNotInSync(ClusterDescription.Broker broker) {
+        if (broker.isFenced()) {
+            return Optional.of("fenced");
+        }
+        return broker.isDraining()
+                ? Optional.of("drained until it restarts")
+                : SicknessFindings.word(broker.sicknesses());
     }
 
     /** A move as JSON. */

@@ -11,6 +11,7 @@ import io.lograft.broker.service.SettingSources;
 import io.lograft.metadata.command.BrokerAddress;
 import io.lograft.metadata.command.BrokerRef;
 import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.HealthVerdict;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -169,5 +170,31 @@ class InsightTest {
         String labels = "{group=\"a\\\"\\\\\\n\",topic=\"orders\"}";
         assertThat(GroupLags.metrics(List.of(group), image, leaders).lines())
                 .contains("lograft_group_lag_records" + labels + " 30", "lograft_group_lag_seconds" + labels + " 1.5");
+    }
+
+    @Test
+    void eventsFollowAVerdictToItsEnd() {
+        long start = image.index() + 1;
+        HealthVerdict verdict = new HealthVerdict(
+                DirectoryId.UNASSIGNED,
+                HealthVerdict.Kind.STALLED_LOOP,
+                "it stalls",
+                HealthVerdict.Stage.ADVISED,
+                1,
+                15_000);
+        for (HealthVerdict.Stage stage : HealthVerdict.Stage.values()) {
+            submit(new MetadataCommand.JudgeBroker(ref(1), List.of(verdict.at(stage))));
+        }
+        submit(new MetadataCommand.JudgeBroker(ref(1), List.of()));
+
+        assertThat(journal.from(start))
+                .extracting(Journal.Entry::text)
+                .containsExactly(
+                        "broker 1 is sick: it stalls (nothing moves, because health.mode is advise)",
+                        "broker 1 is sick: it stalls (nothing moves, because too few brokers are better off)",
+                        "broker 1 is sick: it stalls",
+                        "orders-0: led by broker 2",
+                        "broker 1 has recovered, and is on a probation of 15 s (the verdict was: it stalls)",
+                        "broker 1 is healthy again");
     }
 }

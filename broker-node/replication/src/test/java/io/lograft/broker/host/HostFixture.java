@@ -84,7 +84,7 @@ final class HostFixture implements ControllerLink, ClusterProposals {
     /** A disk in memory that denies access to some paths. */
     static final class TestDisk implements Disk {
         final FaultyFileStore files = new FaultyFileStore();
-        final DiskTimer timer = new DiskTimer(() -> 0);
+        DiskTimer timer = new DiskTimer(() -> 0);
         final DirectoryId id;
         Predicate<String> isDenied = path -> false;
 
