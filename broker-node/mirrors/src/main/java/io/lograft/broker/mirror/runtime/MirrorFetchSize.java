@@ -7,14 +7,19 @@ final class MirrorFetchSize {
     private static final int THROTTLED_BYTES_MIN = 16 << 10;
     private static final int HEAP_PARTS = 64;
 
+    /** A fetch that takes four times as long still ends well before its timeout. */
+    private static final long QUICK_MS_MAX = 4_000;
+
+    /** Stands for the time of a fetch that has failed, or that was never sent. */
+    static final long UNANSWERED = Long.MAX_VALUE;
+
     private MirrorFetchSize() {}
 
-    /** {@code throttleBytesPerSecond} is 0 for none. */
-    static int of(long heapBytesPerSourceBroker, int partitionCount, long throttleBytesPerSecond) {
+    /** {@code throttleBytesPerSecond} is 0 for none. {@code lastFetchMs} is how long the fetch before took. */
+    static int of(long heapBytesPerSourceBroker, int partitionCount, long throttleBytesPerSecond, long lastFetchMs) {
+        int filledCount = lastFetchMs <= QUICK_MS_MAX ? Math.min(partitionCount, PARTITIONS_FILLED_MAX) : 1;
         int bytes = Math.clamp(
-                heapBytesPerSourceBroker / HEAP_PARTS,
-                PARTITION_BYTES_MAX,
-                PARTITION_BYTES_MAX * Math.min(partitionCount, PARTITIONS_FILLED_MAX));
+                heapBytesPerSourceBroker / HEAP_PARTS, PARTITION_BYTES_MAX, PARTITION_BYTES_MAX * filledCount);
         return throttleBytesPerSecond > 0 ? Math.clamp(throttleBytesPerSecond / 4, THROTTLED_BYTES_MIN, bytes) : bytes;
     }
 }

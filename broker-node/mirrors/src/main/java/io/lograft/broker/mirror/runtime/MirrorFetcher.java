@@ -55,6 +55,7 @@ final class MirrorFetcher implements MirrorLoop.Work {
     private final Throttle throttle;
     private final MirrorLoop loop;
     private final Set<Integer> busyBrokers = new HashSet<>();
+    private final Map<Integer, Long> lastFetchMs = new HashMap<>();
     private final Random turns = new Random(0);
     private Map<LedCopy.Key, LedCopy> copies = new LinkedHashMap<>();
 
@@ -268,12 +269,18 @@ final class MirrorFetcher implements MirrorLoop.Work {
                 .distinct()
                 .count();
         int bytesMax = MirrorFetchSize.of(
-                Runtime.getRuntime().maxMemory() / brokerCount, reads.size(), mirror.throttleBytesPerSecond());
+                Runtime.getRuntime().maxMemory() / brokerCount,
+                reads.size(),
+                mirror.throttleBytesPerSecond(),
+                lastFetchMs.getOrDefault(broker, MirrorFetchSize.UNANSWERED));
+        long sentMs = nowMs();
         busyBrokers.add(broker);
         var unused = loop.source()
                 .fetch(broker, reads, asking.size() < led.size() ? SHORT_WAIT_MS : WAIT_MS, bytesMax)
                 .thenAccept(answers -> loop.later(() -> {
                     busyBrokers.remove(broker);
+                    boolean isAnswered = answers.values().stream().anyMatch(SourceAnswer.Records.class::isInstance);
+                    lastFetchMs.put(broker, isAnswered ? nowMs() - sentMs : MirrorFetchSize.UNANSWERED);
                     asking.forEach(copy -> answered(copy, answers.get(copy.key().name())));
                 }));
     }
