@@ -35,8 +35,8 @@ final class NioLogFile implements LogFile {
     private long forcedWrites = -1;
     private IOException failure;
 
-    /** Null if nothing has changed since the last fsync began. */
-    private volatile UnforcedRun run;
+    /** Null if nothing has changed since the last fsync began. Also read without the monitor. */
+    private final AtomicReference<UnforcedRun> run = new AtomicReference<>();
 
     /** Counts the runs that have yet to be read back, also while their fsync is under way. */
     private int doubtedRuns;
@@ -132,7 +132,7 @@ final class NioLogFile implements LogFile {
 
     /** Takes no lock, so the answer may be out of date. */
     boolean mayNeedForceToClose() {
-        UnforcedRun unforced = run;
+        UnforcedRun unforced = run.get();
         return unforced != null && !unforced.isComplete();
     }
 
@@ -140,11 +140,12 @@ final class NioLogFile implements LogFile {
     synchronized void closeRetired(FileHandle retired) {
         handle.compareAndSet(retired, null);
         try (FileChannel channel = retired.channel()) {
-            if (run != null && !run.isComplete()) {
+            UnforcedRun unforced = run.get();
+            if (unforced != null && !unforced.isComplete()) {
                 force(channel);
                 forcedWrites = writes;
-            } else if (run != null && !run.isInDoubt()) {
-                run.doubt();
+            } else if (unforced != null && !unforced.isInDoubt()) {
+                unforced.doubt();
                 doubtedRuns++;
             }
         } catch (IOException failed) {
@@ -228,7 +229,7 @@ final class NioLogFile implements LogFile {
     }
 
     private synchronized boolean continuesRun(long position, ByteBuffer bytes) {
-        return run == null || run.isContinuedBy(position, bytes.remaining());
+        return run.get() == null || run.get().isContinuedBy(position, bytes.remaining());
     }
 
     /** Precedes a change that may overwrite or cut off appends, which could not be read back afterwards. */
@@ -239,8 +240,8 @@ final class NioLogFile implements LogFile {
     }
 
     private synchronized boolean endRunUnlessInDoubt() {
-        if (doubtedRuns == 0 && run != null) {
-            run.breakOff();
+        if (doubtedRuns == 0 && run.get() != null) {
+            run.get().breakOff();
         }
         return doubtedRuns == 0;
     }
@@ -255,10 +256,10 @@ final class NioLogFile implements LogFile {
 
     private synchronized UnforcedRun countWrite() {
         writes++;
-        if (run == null) {
-            run = new UnforcedRun();
+        if (run.get() == null) {
+            run.set(new UnforcedRun());
         }
-        return run;
+        return run.get();
     }
 
     private synchronized void checkFailure() throws IOException {
@@ -318,9 +319,7 @@ final class NioLogFile implements LogFile {
     }
 
     private synchronized UnforcedRun takeRun() {
-        UnforcedRun taken = run;
-        run = null;
-        return taken;
+        return run.getAndSet(null);
     }
 
     private void readBack(UnforcedRun doubted, FileChannel channel) throws IOException {
