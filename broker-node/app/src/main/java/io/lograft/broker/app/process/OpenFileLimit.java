@@ -25,6 +25,9 @@ public final class OpenFileLimit {
     /** Of these, for all but the connections of clients: jars, threads' selectors, the metadata and their port. */
     private static final int OWN = 288;
 
+    /** Each further network thread has its own epoll, event and timer descriptors. */
+    private static final int PER_NETWORK_THREAD = 3;
+
     /** With fewer a broker would open files most of the time. */
     static final int LOG_FILES_MIN = 128;
 
@@ -46,9 +49,9 @@ public final class OpenFileLimit {
     }
 
     /** The room that the files of logs leave to connections. */
-    public static ConnectionLimits connectionLimits(Optional<Integer> configuredFiles, int clientsMax)
-            throws ConfigException {
-        long sockets = socketsMax(configuredFiles, limit());
+    public static ConnectionLimits connectionLimits(
+            Optional<Integer> configuredFiles, int clientsMax, int networkThreads) throws ConfigException {
+        long sockets = socketsMax(configuredFiles, limit(), networkThreads);
         ConnectionLimits limits =
                 ConnectionLimits.of(sockets, Runtime.getRuntime().maxMemory(), clientsMax);
         if (clientsMax != ConnectionConfig.UNLIMITED && limits.clientsMax() < clientsMax) {
@@ -62,8 +65,11 @@ public final class OpenFileLimit {
         return limits;
     }
 
-    static long socketsMax(Optional<Integer> configuredFiles, OptionalLong limit) throws ConfigException {
-        return limit.orElse(Integer.MAX_VALUE) - filesMax(configuredFiles, limit) - OWN;
+    static long socketsMax(Optional<Integer> configuredFiles, OptionalLong limit, int networkThreads)
+            throws ConfigException {
+        int own = OWN + PER_NETWORK_THREAD * (networkThreads - 1);
+        // Under a limit that is too tight for the threads, logs close files when the descriptors run out.
+        return Math.max(OTHERS - OWN, limit.orElse(Integer.MAX_VALUE) - filesMax(configuredFiles, limit) - own);
     }
 
     /** The limit of the process; empty where the platform does not tell. */

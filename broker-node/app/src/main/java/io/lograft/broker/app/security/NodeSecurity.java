@@ -123,7 +123,8 @@ public final class NodeSecurity implements AutoCloseable {
         tls = certificates.isPresent() ? Optional.of(new BrokerTls(certificates.get(), logins)) : Optional.empty();
         ConnectionAdmission admission = new ConnectionAdmission(
                 connections,
-                OpenFileLimit.connectionLimits(config.storage().openFilesMax(), connections.clientsMax()),
+                OpenFileLimit.connectionLimits(
+                        config.storage().openFilesMax(), connections.clientsMax(), networkThreads),
                 Budgets.ofThisProcess(),
                 gatekeeper.isEnforcing() ? Optional.of(ConnectionAdmission.SIGN_IN_TIME) : Optional.empty());
         transport = GrpcTransport.of(networkThreads, config.brokerId(), mode, tls, admission);

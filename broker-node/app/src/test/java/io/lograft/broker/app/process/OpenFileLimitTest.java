@@ -29,7 +29,7 @@ final class OpenFileLimitTest {
     void logsAndConnectionsTogetherStayBelowTheLimit() throws ConfigException {
         for (long limit : new long[] {640, 1_024, 2_048, 20_000, 1 << 20}) {
             ConnectionLimits limits = ConnectionLimits.of(
-                    OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(limit)), 8L << 30, 1_000_000);
+                    OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(limit), 1), 8L << 30, 1_000_000);
             assertThat(usual(limit) + limits.descriptors() + (long) limits.httpMax())
                     .isLessThan(limit - 256);
             assertThat(limits.clientsMax()).isBetween(128, limits.descriptors() - 32);
@@ -53,5 +53,15 @@ final class OpenFileLimitTest {
                 .isEqualTo(10_000);
         assertThat(OpenFileLimit.filesMax(Optional.of(64), OptionalLong.of(20_000)))
                 .isEqualTo(64);
+    }
+
+    @Test
+    void networkThreadsTakeDescriptorsFromConnectionsButNeverAll() throws ConfigException {
+        assertThat(OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(1_024), 1))
+                .isEqualTo(480);
+        assertThat(OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(1_024), 63))
+                .isEqualTo(480 - 3 * 62);
+        assertThat(OpenFileLimit.socketsMax(Optional.empty(), OptionalLong.of(640), 255))
+                .isEqualTo(224);
     }
 }
