@@ -2,6 +2,7 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.cluster.LostReplicas;
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.SingleFlight;
 import io.lograft.broker.log.io.DiskFault;
 import io.lograft.broker.replica.runtime.DiskBudget;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
@@ -48,6 +49,7 @@ public final class DirectoryHosts {
     private final LogStorages storages;
     private final Consumer<Throwable> fatal;
     private final Map<DirectoryId, Host> hosts = new LinkedHashMap<>();
+    private final Map<DirectoryId, Runnable> checkpoints = new LinkedHashMap<>();
 
     /** Has no directory yet. */
     public DirectoryHosts(EventLoop loop, LogStorages storages, Consumer<Throwable> fatal) {
@@ -59,6 +61,7 @@ public final class DirectoryHosts {
     /** Adds a directory; before anything else. */
     public void add(Host host) {
         hosts.put(host.id(), host);
+        checkpoints.put(host.id(), new SingleFlight(() -> host.replicas().checkpoint()));
     }
 
     /** Failed directories too. */
@@ -121,9 +124,9 @@ public final class DirectoryHosts {
         return CompletableFuture.allOf(usable().stream().map(work).toArray(CompletableFuture[]::new));
     }
 
-    /** Writes the checkpoints of all directories. */
+    /** Writes the checkpoints of all directories that have finished their last ones. Loop only. */
     public void checkpoint() {
-        usable().forEach(host -> host.replicas().checkpoint());
+        usable().forEach(host -> checkpoints.get(host.id()).run());
     }
 
     /** Takes a directory out of use until the next start. */

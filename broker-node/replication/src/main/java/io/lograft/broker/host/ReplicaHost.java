@@ -4,6 +4,7 @@ import io.lograft.broker.concurrent.Clock;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.concurrent.LoopSweep;
+import io.lograft.broker.concurrent.SingleFlight;
 import io.lograft.broker.concurrent.ThreadSource;
 import io.lograft.broker.host.life.LifeEffect;
 import io.lograft.broker.host.life.ReplicaLife;
@@ -137,10 +138,11 @@ public final class ReplicaHost {
             LoopSweep<PartitionRuntime> ticks = new LoopSweep<>(loop, running.values(), each -> tickLog(each, loop));
             loop.scheduleEvery(LOG_TICK_MS, ticks::begin);
         }
-        setup.loops().loopFor(0).scheduleEvery(ROOM_LOOK_MS, () -> unlessClosed(this::lookForRoom));
+        setup.loops().loopFor(0).scheduleEvery(ROOM_LOOK_MS, SingleFlight.on(this::unlessClosed, this::lookForRoom));
         setup.loops()
                 .loopFor(0)
-                .scheduleEvery(setup.settings().journal().config().ageMs(), () -> unlessClosed(journal::age));
+                .scheduleEvery(
+                        setup.settings().journal().config().ageMs(), SingleFlight.on(this::unlessClosed, journal::age));
     }
 
     /** Opens and recovers every log of the directory; to be done once, before anything else. */

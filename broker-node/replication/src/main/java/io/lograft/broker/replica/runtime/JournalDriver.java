@@ -1,6 +1,7 @@
 package io.lograft.broker.replica.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.concurrent.SingleFlight;
 import io.lograft.broker.log.FlushRound;
 import io.lograft.broker.log.LogDirectory;
 import io.lograft.broker.log.config.JournalConfig;
@@ -48,6 +49,7 @@ public final class JournalDriver {
 
     private final Use use;
     private final Ports ports;
+    private final Runnable aging;
     private volatile Optional<LogJournal> journal = Optional.empty();
 
     // Guarded by this object's monitor.
@@ -57,6 +59,7 @@ public final class JournalDriver {
     public JournalDriver(Use use, Ports ports) {
         this.use = use;
         this.ports = ports;
+        this.aging = SingleFlight.on(ports.threads().journal(), this::ageNow);
     }
 
     /** To be called once, before the directory's replicas start. */
@@ -145,16 +148,20 @@ public final class JournalDriver {
 
     // ---- upkeep
 
-    /** See {@link LogJournal#age}. */
+    /** See {@link LogJournal#age}. For one thread at a time. */
     public void age() {
-        journal.ifPresent(aging -> ports.threads().journal().execute(() -> {
-            try {
-                aging.age();
-                releaseIfDue();
-            } catch (IOException failed) {
-                ports.failures().failed("the journal", failed);
-            }
-        }));
+        if (journal.isPresent()) {
+            aging.run();
+        }
+    }
+
+    private void ageNow() {
+        try {
+            journal.orElseThrow().age();
+            releaseIfDue();
+        } catch (IOException failed) {
+            ports.failures().failed("the journal", failed);
+        }
     }
 
     private void releaseIfDue() {
