@@ -218,7 +218,7 @@ public final class DirectoryScrub {
                 return;
             }
             FileWork.then(
-                    replica.storage().withLog((log, highWatermark) -> log.patch(patch)),
+                    replica.storage().withLogOnDisk((log, highWatermark) -> log.patch(patch)),
                     this::onThread,
                     isWritten -> {
                         if (Boolean.TRUE.equals(isWritten)) {
