@@ -40,6 +40,11 @@ export function refusesStream(error: unknown): boolean {
   return error instanceof LograftError && error.code === "BUSY" && limit.test(error.message);
 }
 
+/** True if the broker has retried a record in vain, because its leader takes no new producer. */
+export function refusesProducer(error: LograftError): boolean {
+  return error.code === "BUSY" && error.message.includes("(limit max.producer.states)");
+}
+
 export function ofFailure(failure: { code: string | number; message: string }): LograftError {
   return new LograftError(String(failure.code).replace("ERROR_CODE_", ""), inOwnWords(failure.message));
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Connection, Retries } from "./connection";
-import { known, LograftError, ofFailure, refusesStream } from "./errors";
+import { known, LograftError, ofFailure, refusesProducer, refusesStream } from "./errors";
 import type { PublishOneRequest } from "./generated/lograft/v1/PublishOneRequest";
 import type { PublishResponse__Output } from "./generated/lograft/v1/PublishResponse";
 import { inBatches, oneByOne, type PublishStream } from "./publish-streams";
@@ -200,8 +200,9 @@ export class Publisher {
   /** True if the record was written. Throws a retriable failure, from which on all records are resent. */
   #onResult({ failure, partition, offset }: PublishResponse__Output): boolean {
     const error = failure && ofFailure(failure);
-    if (error?.retriable) throw error;
-    const { records, settled } = this.#batches[0];
+    const { records, settled, mayBeWritten } = this.#batches[0];
+    const takesRefusal = this.timeoutMs <= TEMPORARY_TIMEOUT_MS_MAX && !mayBeWritten;
+    if (error?.retriable && !(takesRefusal && refusesProducer(error))) throw error;
     const outcome = this.#settleOldest();
     if (error) outcome.reject(error);
     else outcome.resolve({ topic: records[settled].topic ?? "", partition, offset: offset < 0 ? null : offset });

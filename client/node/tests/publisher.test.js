@@ -92,3 +92,13 @@ test("a record whose stream is refused is not written", async () => {
 test("with the default timeout, sequences mark the name as temporary", async () => {
   assert.deepEqual(await offsets(scriptedConnection(answers()), 1, { timeoutMs: 120_000 }), [0x3a5c_8000_0001]);
 });
+
+test("a record of a refused producer is not written, unless it was sent before", async () => {
+  const [first, options] = [0x3a5c_8000_0001, { timeoutMs: 120_000 }];
+  const refuses = answers({ [first]: refusal("BUSY", "full (limit max.producer.states)") });
+
+  const [refused, other] = await offsets(scriptedConnection(refuses, answers()), 2, options);
+  assert.match(refused, /^BUSY/);
+  assert.equal(other, first + 1);
+  assert.deepEqual(await offsets(scriptedConnection((_, broker) => broker.die(), refuses, answers()), 1, options), [first]);
+});

@@ -57,6 +57,11 @@ def refuses_stream(error: LograftError) -> bool:
     return error.code == "BUSY" and bool(_ADMISSION_LIMIT.search(error.message))
 
 
+def refuses_producer(error: LograftError) -> bool:
+    """True if the broker has retried a record in vain, because its leader takes no new producer."""
+    return error.code == "BUSY" and "(limit max.producer.states)" in error.message
+
+
 def of_failure(failure: common_pb2.Failure) -> LograftError:
     known = common_pb2.DESCRIPTOR.enum_types_by_name["ErrorCode"].values_by_number.get(failure.code)
     code = known.name.removeprefix(_PREFIX) if known else f"ERROR_{failure.code}"

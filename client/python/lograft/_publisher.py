@@ -9,7 +9,7 @@ from concurrent.futures import Future
 
 from ._batch import Batch, Outcome
 from ._connection import Connection, Link, Retries
-from ._errors import LograftError, of_failure, refuses_stream
+from ._errors import LograftError, of_failure, refuses_producer, refuses_stream
 from ._records import Published
 from .v1 import log_service_pb2 as log
 
@@ -185,11 +185,12 @@ class Publisher:
         with self._lock:
             # The stream may now refuse a partition for good, so further records take a new one.
             self._sending_on = None
+            takes_refusal = self._timeout <= _TEMPORARY_TIMEOUT_MAX and not self._in_flight[0].may_be_written
         outcomes: list[Outcome] = []
         first_error = None
         for result in response.results:
             error = of_failure(result.failure) if result.HasField("failure") else None
-            if error and error.retriable:
+            if error and error.retriable and not (takes_refusal and refuses_producer(error)):
                 self._settle_oldest(outcomes, first_error)
                 raise error
             outcomes.append(error or result)

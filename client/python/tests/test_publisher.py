@@ -121,6 +121,17 @@ class PublisherTest(unittest.TestCase):
         self.publish(ScriptedConnection(dies, refuses), 1)
         self.assertRaisesRegex(LograftError, "^OUTCOME_UNKNOWN", self.publisher.flush)
 
+    def test_a_record_of_a_refused_producer_is_not_written_unless_it_was_sent_before(self):
+        first = 0x3A5C_8000_0001
+        refuses = answers({first: refusal("BUSY", "full (limit max.producer.states)")})
+        times_out = answers({first: refusal("REQUEST_TIMED_OUT")})
+
+        _, other = self.publish(ScriptedConnection(refuses, answers()), 2, timeout=120.0)
+        self.assertRaisesRegex(LograftError, "^BUSY", self.publisher.flush)
+        self.assertEqual(other.result().offset, first + 1)
+        (resent,) = self.publish(ScriptedConnection(times_out, refuses, answers()), 1, timeout=120.0)
+        self.assertEqual(resent.result().offset, first)
+
     def test_an_idle_stream_ends_and_the_next_one_continues_its_temporary_sequences(self):
         has_ended = threading.Event()
 

@@ -33,8 +33,13 @@ final class KafkaPipeline implements AutoCloseable {
     }
 
     <R> List<R> ask(List<? extends ApiMessage> requests, int version, Class<R> type) throws IOException {
+        return askAs("script", requests, version, type);
+    }
+
+    <R> List<R> askAs(String clientId, List<? extends ApiMessage> requests, int version, Class<R> type)
+            throws IOException {
         for (ApiMessage request : requests) {
-            RequestHeader header = new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, "script", 0);
+            RequestHeader header = new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, clientId, 0);
             ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version);
             out.writeInt(bytes.remaining());
             out.write(Utils.toArray(bytes));

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 
 /**
  * Bounds the producer states of all logs of a broker. A state is what one replica remembers of one producer.
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *       go first.
  *   <li>When the budget is full, each tenant may add only a few more, and leaders refuse its further new producers.
  *   <li>A follower, or a log that is being opened, can refuse nothing. At one and a half times the budget, the logs
- *       with the most states drop their oldest ones.
+ *       with the most states drop their oldest unnamed ones. Named ones go only if they alone are that many.
  * </ol>
  *
  * <p>Safe for use by several threads.
@@ -34,6 +35,8 @@ public final class ProducerBudget {
     private static final double NAMES_UP_TO = 1.125;
     private static final double ADMITTED_UP_TO = 1.25;
     private static final double KEPT_UP_TO = 1.5;
+    /** Names never take this part from the others, or a steady producer would get duplicates. */
+    private static final double UNNAMED_KEPT_MIN = 0.25;
     /** A tenant may add one of so many parts of what is free beyond the budget. */
     private static final int RESERVE_PARTS = 4;
 
@@ -52,6 +55,7 @@ public final class ProducerBudget {
     private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
     private final AtomicLong states = new AtomicLong();
     private final AtomicLong ledStates = new AtomicLong();
+    private final AtomicLong namedStates = new AtomicLong();
 
     // These two are guarded by this object's monitor.
     private final Map<Tenant, Integer> admittedWhileFull = new HashMap<>();
@@ -133,6 +137,7 @@ public final class ProducerBudget {
     /** The states of one log. For one thread at a time. Once it is closed, it counts nothing. */
     public final class Account implements AutoCloseable {
         private volatile int count;
+        private volatile int namedCount;
         private boolean isLed;
 
         public void count(int now) {
@@ -140,6 +145,14 @@ public final class ProducerBudget {
                 states.addAndGet(now - count);
                 ledStates.addAndGet(isLed ? now - count : 0);
                 count = now;
+            }
+        }
+
+        /** So many of the counted states have a lasting name. */
+        public void countNamed(int now) {
+            if (now != namedCount && accounts.contains(this)) {
+                namedStates.addAndGet(now - namedCount);
+                namedCount = now;
             }
         }
 
@@ -153,13 +166,24 @@ public final class ProducerBudget {
             isLed = false;
         }
 
-        /** True if the broker would have too many states even if no log had more than this one. */
+        /** True if this log has to drop unnamed producers. */
         public boolean isOverflowing() {
-            long keptMax = (long) (statesMax * KEPT_UP_TO);
-            return states() > keptMax
-                    && (long) count * accounts.size() > keptMax
+            long named = namedStates.get();
+            double keptMax = Math.max(statesMax * KEPT_UP_TO - named, statesMax * UNNAMED_KEPT_MIN);
+            return states() - named > keptMax && exceeds(keptMax, account -> account.count - account.namedCount);
+        }
+
+        public boolean isOverflowingWithNames() {
+            double keptMax = statesMax * KEPT_UP_TO;
+            return namedStates.get() > keptMax && exceeds(keptMax, account -> account.namedCount);
+        }
+
+        /** True if the broker would have too many even if no log had more than this one. */
+        private boolean exceeds(double keptMax, ToLongFunction<Account> counts) {
+            long own = counts.applyAsLong(this);
+            return own * accounts.size() > keptMax
                     && accounts.stream()
-                                    .mapToLong(other -> Math.min(other.count, count))
+                                    .mapToLong(other -> Math.min(counts.applyAsLong(other), own))
                                     .sum()
                             > keptMax;
         }
@@ -167,6 +191,7 @@ public final class ProducerBudget {
         @Override
         public void close() {
             count(0);
+            countNamed(0);
             accounts.remove(this);
         }
     }

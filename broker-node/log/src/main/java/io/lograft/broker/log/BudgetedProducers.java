@@ -26,7 +26,7 @@ final class BudgetedProducers implements AutoCloseable {
         this.budget = budget;
         this.account = budget.open();
         this.states = states;
-        account.count(states.count());
+        count();
     }
 
     ProducerStates states() {
@@ -39,7 +39,7 @@ final class BudgetedProducers implements AutoCloseable {
 
     /** Follows each addition to the states. */
     void added(long nowMs) {
-        account.count(states.count());
+        count();
         if (states.count() >= checkedCount + CHECK_INTERVAL) {
             dropOverflow(nowMs);
         }
@@ -58,7 +58,7 @@ final class BudgetedProducers implements AutoCloseable {
         if (account.isOverflowing()) {
             forget(() -> states.expireUnnamed(nowMs - budget.idleMsMin()));
         }
-        while (account.isOverflowing() && forget(() -> states.dropOldest(Math.ceilDiv(states.count(), DROP_PARTS)))) {
+        while (dropPart()) {
             budget.refusals()
                     .refuse(
                             Limit.PRODUCER_OVERFLOW,
@@ -69,12 +69,22 @@ final class BudgetedProducers implements AutoCloseable {
         checkedCount = states.count();
     }
 
+    private boolean dropPart() {
+        return (account.isOverflowing() && forget(() -> states.dropOldestUnnamed(DROP_PARTS)))
+                || (account.isOverflowingWithNames() && forget(() -> states.dropOldestNamed(DROP_PARTS)));
+    }
+
+    private void count() {
+        account.count(states.count());
+        account.countNamed(states.namedCount());
+    }
+
     /** False if none was forgotten. */
     private boolean forget(Runnable forgetting) {
         int before = states.count();
         forgetting.run();
         forgottenSinceSnapshot += before - states.count();
-        account.count(states.count());
+        count();
         return states.count() < before;
     }
 

@@ -96,6 +96,27 @@ final class BudgetedProducersTest {
         assertThat(budget.states()).isEqualTo(1_100);
     }
 
+    @Test
+    void namesAreDroppedOnlyIfTheyAloneOverflow() throws IOException {
+        harness = LogHarness.created(store, config);
+        long[] names = LongStream.range(0, 3_000)
+                .map(number -> NamedProducerId.of("name-" + number))
+                .toArray();
+        for (int id = 0; id < 1_400; id++) {
+            append(names[id], 1, 0);
+            append(id, 0, 0);
+        }
+        assertThat(LongStream.of(names).limit(1_400)).allMatch(this::knows);
+
+        append(STEADY, 0, 0);
+        for (int id = 1_400; id < names.length; id++) {
+            append(names[id], 1, 0);
+        }
+        harness.log.expireProducers(0);
+        assertThat(budget.states()).isBetween(1_500L, 1_750L);
+        assertThat(knows(STEADY)).isTrue();
+    }
+
     private void append(long id, int sequence, long nowMs) throws IOException {
         harness.append(Batches.ofProducer(id, 0, sequence, "x"), 1, nowMs);
     }

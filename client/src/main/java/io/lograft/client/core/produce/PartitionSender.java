@@ -323,7 +323,14 @@ public final class PartitionSender {
         if (config.isNamed()) {
             ProducerBatch head = unacknowledged.peek();
             if ((head == null ? source.oldestMs() : head.createdMs()) <= cutoffMs) {
-                stop(expired(head == null ? null : head.lastRefusal), effects);
+                Failure failure = expired(head == null ? null : head.lastRefusal);
+                // BUSY tells the caller that the batch is not written.
+                boolean isInDoubt = head != null && (head.isOutstanding || head.isUncertain);
+                stop(
+                        isInDoubt && failure.code() == ErrorCode.BUSY
+                                ? new Failure(ErrorCode.REQUEST_TIMED_OUT, failure.message())
+                                : failure,
+                        effects);
             }
             return;
         }

@@ -47,6 +47,16 @@ class NamedSenderTest {
     }
 
     @Test
+    void aRefusedBatchThatExpiresWhileItsRetryIsUnderWayMayBeWritten() {
+        refuse(sent(add(7)).get(0), ErrorCode.BUSY);
+        nowMs += DELIVERY_MS - 1;
+        assertThat(sent(on(SenderEvent.Wake.INSTANCE))).hasSize(1);
+        nowMs++;
+        on(SenderEvent.Wake.INSTANCE);
+        assertThat(outcomes).containsExactly("7 REQUEST_TIMED_OUT");
+    }
+
+    @Test
     void aBatchLingersWhereThatIsAsked() {
         sender = new PartitionSender(PARTITION, new SenderConfig(5, 0, DELIVERY_MS, 400, false, true, ID, 3), source);
         assertThat(add(7)).contains(new SenderEffect.WakeAt(nowMs + 3));

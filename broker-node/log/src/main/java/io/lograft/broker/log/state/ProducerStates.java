@@ -9,7 +9,6 @@ import io.lograft.record.SentSequences;
 import io.lograft.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -334,11 +333,22 @@ public final class ProducerStates {
         expire(transactionalExpiry, beforeMs, 0);
     }
 
-    /** Forgets up to so many of the oldest producers of the most numerous kind, however recent. Open transactions stay. */
-    public void dropOldest(int count) {
-        ExpiryQueue longest = Collections.max(
-                List.of(plainExpiry, transactionalExpiry, namedExpiry), Comparator.comparingInt(ExpiryQueue::size));
-        expire(longest, Long.MAX_VALUE, longest.size() - count);
+    /** Forgets the oldest of so many parts of the unnamed producers, however recent. Open transactions stay. */
+    public void dropOldestUnnamed(int parts) {
+        dropOldest(plainExpiry.size() >= transactionalExpiry.size() ? plainExpiry : transactionalExpiry, parts);
+    }
+
+    public void dropOldestNamed(int parts) {
+        dropOldest(namedExpiry, parts);
+    }
+
+    private void dropOldest(ExpiryQueue queue, int parts) {
+        expire(queue, Long.MAX_VALUE, queue.size() - Math.ceilDiv(queue.size(), parts));
+    }
+
+    /** How many producers have a lasting name. */
+    public int namedCount() {
+        return namedExpiry.size();
     }
 
     /**

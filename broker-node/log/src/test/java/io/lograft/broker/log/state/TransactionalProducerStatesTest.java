@@ -145,7 +145,7 @@ final class TransactionalProducerStatesTest {
     void noShortageOfMemoryDropsAnOpenTransaction() {
         append(1, 0, 0, 10);
         end(2, 1, 1, 20);
-        states.dropOldest(2);
+        states.dropOldestUnnamed(1);
         states.expireUnnamed(Long.MAX_VALUE);
         assertThat(LongStream.of(1, 2).filter(states::knows)).containsExactly(1L);
     }

@@ -86,7 +86,12 @@ public final class ObjectDraft {
         }
         if (producers.count() > 2 * PRODUCER_ENTRIES_MAX) {
             // The object has no room for them, and many small batches could fill the heap before it is finished.
-            producers.dropOldest(1);
+            // As many parts as producers, so that one goes.
+            if (producers.namedCount() > producers.count() / 2) {
+                producers.dropOldestNamed(producers.count());
+            } else {
+                producers.dropOldestUnnamed(producers.count());
+            }
         }
         return header;
     }
