@@ -104,6 +104,11 @@ public final class NamedProducer implements AutoCloseable {
         producer.flush();
     }
 
+    /** The partitions of all topics that it has sent to. Each takes about 500 bytes of heap. */
+    public int partitionCount() {
+        return producer.partitionCount();
+    }
+
     /** Refuses new records, sends the waiting ones, and returns once all are acknowledged or failed. */
     @Override
     public void close() {

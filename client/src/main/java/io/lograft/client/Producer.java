@@ -355,6 +355,10 @@ public final class Producer implements AutoCloseable {
         return new Failure(ErrorCode.UNKNOWN_TOPIC, "no topic '" + topic + "' within " + waitMs + " ms");
     }
 
+    int partitionCount() {
+        return runtime.laneCount();
+    }
+
     private static long sizeBytesMax(ProducerRecord record) {
         long keyAndValue = length(record.key()) + length(record.value());
         List<RecordHeader> headers = record.headers();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ public final class ProducerRuntime {
     private final Map<String, TopicLanes> topics = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<PartitionLane> woken = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+    private final AtomicInteger laneCount = new AtomicInteger();
     private final AtomicBoolean isBufferFullScheduled = new AtomicBoolean();
     private final Consumer<ClusterView> onView = this::onView;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -150,6 +152,11 @@ public final class ProducerRuntime {
         stepAll(SenderEvent.BufferFull.INSTANCE);
     }
 
+    /** Any thread. */
+    public int laneCount() {
+        return laneCount.get();
+    }
+
     private TopicLanes grow(ClusterView.Topic topic, TopicLanes old, Failure left) {
         boolean isSame = old != null && old.id().equals(topic.id());
         List<PartitionLane> grown = new ArrayList<>(isSame ? old.all() : List.of());
@@ -161,6 +168,7 @@ public final class ProducerRuntime {
                 lane.close(closedBy); // The loop may have ended, and never see the lane.
             }
         }
+        laneCount.addAndGet(grown.size() - (old == null ? 0 : old.partitionCount()));
         return new TopicLanes(topic.id(), grown, isSame ? old.stoppedBy() : left);
     }
 

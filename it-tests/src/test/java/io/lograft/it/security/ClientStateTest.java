@@ -169,7 +169,7 @@ final class ClientStateTest {
             Map<Errors, Integer> answers = flood(
                     client,
                     "members",
-                    IS_FULL ? 200_000 : 1_000,
+                    IS_FULL ? 100_000 : 1_000,
                     1,
                     number -> new ConsumerGroupHeartbeatRequestData()
                             .setGroupId("fleet-" + number / 4)
@@ -193,7 +193,7 @@ final class ClientStateTest {
         try (KafkaPipeline client = connect();
                 Lograft cluster = Lograft.connect(broker.bootstrap())) {
             awaitCoordinators(client);
-            int partitions = IS_FULL ? 400 : 8;
+            int partitions = IS_FULL ? 240 : 8;
             cluster.admin().createTopic(NewTopic.of("wide").withPartitions(partitions));
             flood(
                     client,

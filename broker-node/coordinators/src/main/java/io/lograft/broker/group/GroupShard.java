@@ -32,6 +32,8 @@ import java.util.function.UnaryOperator;
 public final class GroupShard {
     private static final int GROUP_ID_LENGTH_MAX = 249;
     private static final int GROUP_BYTES = 1_000;
+    /** A tick walks over all groups, so a large shard pauses a millisecond for so many before the next one. */
+    private static final int GROUPS_PER_PAUSE_MS = 100;
 
     private final GroupSettings settings;
     private final GroupFactory factory;
@@ -49,6 +51,7 @@ public final class GroupShard {
     private final DeletionHandler deletions;
 
     private TopicCatalog topics;
+    private long pausedUntilMs = Long.MIN_VALUE;
 
     /** Makes groups of any kind, without members. */
     public interface GroupFactory {
@@ -336,7 +339,11 @@ public final class GroupShard {
     /** When {@link #tick} is due for this group; Long.MAX_VALUE for never. */
     public long nextDeadlineMs(String groupId) {
         Group group = groups.get(groupId);
-        return Math.min(transactionsDueMs(), group == null ? Long.MAX_VALUE : group.nextDeadlineMs());
+        return Math.min(transactionsDueMs(), group == null ? Long.MAX_VALUE : dueMsOf(group));
+    }
+
+    private long dueMsOf(Group group) {
+        return Math.max(pausedUntilMs, group.nextDeadlineMs());
     }
 
     private long transactionsDueMs() {
@@ -347,7 +354,7 @@ public final class GroupShard {
     public long nextDeadlineMs() {
         long dueMs = Math.min(expiry.dueMs(), transactionsDueMs());
         for (Group group : groups.values()) {
-            dueMs = Math.min(dueMs, group.nextDeadlineMs());
+            dueMs = Math.min(dueMs, dueMsOf(group));
         }
         return dueMs;
     }
@@ -362,6 +369,7 @@ public final class GroupShard {
                 migration.downgradeIfDue(groupId, turn);
             }
         }
+        pausedUntilMs = now.nowMs() + groups.size() / GROUPS_PER_PAUSE_MS;
         expiry.tick(now, turn);
         turn.append(outputs.removal(groupId -> !offsets.hasAny(groupId) && !pending.hasAny(groupId)));
         List<GroupEffect.Resolve> questions = markers.tick(turn);

@@ -608,4 +608,15 @@ class GroupShardTest {
         assertThat(shard.growthBy(new CommitOffsets("other", MemberRef.OUTSIDER, List.of(orders(1, 2)))))
                 .isEqualTo(GroupGrowth.MEMBER_OR_OFFSET);
     }
+
+    @Test
+    void aLargeShardPausesBetweenItsTicks() {
+        for (int number = 0; number < 1_000; number++) {
+            heartbeat("g" + number, "m", ConsumerHeartbeat.JOINING);
+            consumerGroups.getLast().deadlineMs = nowMs + number;
+        }
+        passAndTick(1);
+        assertThat(shard.nextDeadlineMs()).isEqualTo(nowMs + 10);
+        assertThat(shard.nextDeadlineMs("g2")).isEqualTo(nowMs + 10);
+    }
 }

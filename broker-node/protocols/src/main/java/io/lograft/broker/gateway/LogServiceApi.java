@@ -71,6 +71,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
     private final ReadBudget reading;
     private final CallPlaces publishCalls;
     private final CallPlaces publishStreams;
+    private final PublisherBudget publishers;
     private final CallPlaces fetchCalls;
     private final CallPlaces subscribeStreams;
     private final Set<SubscribeSession> subscribeSessions = ConcurrentHashMap.newKeySet();
@@ -113,6 +114,7 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         this.reading = reading;
         this.publishCalls = new CallPlaces(Limit.PUBLISH_CALLS, limits.publishCalls(), budgets.refusals(), fatal);
         this.publishStreams = new CallPlaces(Limit.PUBLISH_STREAMS, limits.publishStreams(), budgets.refusals(), fatal);
+        this.publishers = new PublisherBudget(limits.publishStreams(), budgets.refusals());
         this.subscribeStreams =
                 new CallPlaces(Limit.SUBSCRIBE_STREAMS, limits.subscribeStreams(), budgets.refusals(), fatal);
         this.fetchCalls = new CallPlaces(Limit.FETCH_CALLS, limits.fetchCalls(), budgets.refusals(), fatal);
@@ -245,7 +247,9 @@ public final class LogServiceApi extends LogServiceGrpc.LogServiceImplBase imple
         PublishSession<Q, R> session = new PublishSession<>(
                 form,
                 (ServerCallStreamObserver<R>) responses,
-                name -> gateway.writer(name, user),
+                name -> name.isEmpty()
+                        ? gateway.writer(name, user)
+                        : publishers.admit(tenant, () -> gateway.writer(name, user)),
                 topic -> caller.flatMap(known -> known.refusalToWrite(topic)),
                 limits,
                 queued);

@@ -21,6 +21,11 @@ interface RecordWriter extends AutoCloseable {
      */
     void write(ProducerRecord record, long sequence, Answer answer) throws InterruptedException;
 
+    /** For how many partitions this writer keeps state of its own. */
+    default int partitionCount() {
+        return 0;
+    }
+
     /** Gives up the unanswered records, if the writer is of a named producer. */
     @Override
     void close();

@@ -8,6 +8,7 @@ import io.lograft.client.RecordMetadata;
 import io.lograft.client.SendCallback;
 import io.lograft.model.ErrorCode;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 
 /**
  * Writes the records of one stream by the SDK. Each producer has a limit on bytes in flight; further records wait. A
@@ -22,6 +23,7 @@ final class StreamWriter implements RecordWriter {
     private final Sender sender;
     private final Runnable closer;
     private final boolean isNamed;
+    private final IntSupplier partitions;
     private volatile Missing missing = NONE_MISSING;
 
     /** A topic that was not there a moment ago. */
@@ -32,7 +34,8 @@ final class StreamWriter implements RecordWriter {
         void send(ProducerRecord record, long sequence, SendCallback callback);
     }
 
-    private StreamWriter(StreamBytes bytes, Sender sender, Runnable closer, boolean isNamed) {
+    private StreamWriter(StreamBytes bytes, Sender sender, Runnable closer, boolean isNamed, IntSupplier partitions) {
+        this.partitions = partitions;
         this.isNamed = isNamed;
         this.bytes = bytes;
         this.sender = sender;
@@ -41,7 +44,8 @@ final class StreamWriter implements RecordWriter {
 
     /** By a producer that all such streams share. */
     static StreamWriter plain(StreamBytes bytes, Producer shared) {
-        return new StreamWriter(bytes, (record, sequence, callback) -> shared.send(record, callback), () -> {}, false);
+        return new StreamWriter(
+                bytes, (record, sequence, callback) -> shared.send(record, callback), () -> {}, false, () -> 0);
     }
 
     /** By a producer of the stream's own, which ends with it. */
@@ -53,7 +57,7 @@ final class StreamWriter implements RecordWriter {
                 afterClosing.run();
             }
         };
-        return new StreamWriter(bytes, own::send, closer, true);
+        return new StreamWriter(bytes, own::send, closer, true, own::partitionCount);
     }
 
     @Override
@@ -80,6 +84,11 @@ final class StreamWriter implements RecordWriter {
         } else {
             answer.failed(failure.code(), failure.reason());
         }
+    }
+
+    @Override
+    public int partitionCount() {
+        return partitions.getAsInt();
     }
 
     @Override

@@ -1,0 +1,67 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.broker.budget.Limit;
+import io.lograft.broker.budget.LimitCounts;
+import io.lograft.broker.budget.Pool;
+import io.lograft.broker.budget.Tenant;
+import io.lograft.client.LograftException;
+import io.lograft.client.ProducerRecord;
+import io.lograft.model.ErrorCode;
+import java.util.function.Supplier;
+
+/** Bounds what named publishers keep for each partition of their topics. Safe for use by several threads. */
+final class PublisherBudget {
+    private static final int PARTITIONS_PER_STREAM = 32;
+    private static final int PARTITIONS_MIN = 50_000;
+
+    private final Pool partitions;
+    private final LimitCounts refusals;
+
+    PublisherBudget(int streamsOfTenant, LimitCounts refusals) {
+        this.partitions = Pool.withShare(Math.max(PARTITIONS_MIN, (long) PARTITIONS_PER_STREAM * streamsOfTenant));
+        this.refusals = refusals;
+    }
+
+    /** Throws BUSY if the tenant has used up its share. The writer throws it too, if it overfills the whole pool. */
+    RecordWriter admit(Tenant tenant, Supplier<RecordWriter> writers) {
+        try (Pool.Lease probe = partitions.lease(tenant)) {
+            if (!probe.hasRoom(1)) {
+                throw new LograftException(ErrorCode.BUSY, refuse(tenant));
+            }
+        }
+        RecordWriter writer = writers.get();
+        Pool.Lease lease = partitions.lease(tenant);
+        return new RecordWriter() {
+            private int counted;
+
+            @Override
+            public void write(ProducerRecord record, long sequence, Answer answer) throws InterruptedException {
+                writer.write(record, sequence, answer);
+                int more = writer.partitionCount() - counted;
+                if (more > 0) {
+                    counted += more;
+                    lease.take(more);
+                    if (partitions.held() > partitions.size()) {
+                        // If the message ended with the limit, the packages would take the whole stream for unwritten.
+                        throw new LograftException(
+                                ErrorCode.BUSY, refuse(tenant) + "; records without an answer may have been written");
+                    }
+                }
+            }
+
+            @Override
+            public void close() {
+                try (lease) {
+                    writer.close();
+                }
+            }
+        };
+    }
+
+    private String refuse(Tenant tenant) {
+        return refusals.refuse(
+                Limit.PUBLISH_STREAMS,
+                tenant + " has its share of the " + partitions.held()
+                        + " partitions that the publishers at this broker write to");
+    }
+}
