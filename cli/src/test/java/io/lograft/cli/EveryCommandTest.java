@@ -245,6 +245,7 @@ class EveryCommandTest {
                 new Row(Cluster.TOPICS, "broker replace --help", "Usage: lograft broker replace"),
                 new Row(Cluster.TOPICS, "cluster restore --help", "Usage: lograft cluster restore"),
                 new Row(Cluster.TOPICS, "log dump --help", "Usage: lograft log dump"),
+                new Row(Cluster.TOPICS, "log repair --help", "Usage: lograft log repair"),
                 new Row(Cluster.TOPICS, "kafka import DIR/keins", "no such file: DIR/keins", 1));
     }
 

@@ -50,7 +50,9 @@ final class KafkaVariablesTest {
                 "KAFKA_SECURITY_PROTOCOL", "SASL_SSL",
                 "KAFKA_SASL_PASSWORD", "secret # 1",
                 "KAFKA_RETENTION_MS", "1000"));
-        assertThat(reading.config()).isEqualTo(read(Map.of()).config());
+        assertThat(reading.config())
+                .usingRecursiveComparison()
+                .isEqualTo(read(Map.of()).config());
         assertThat(reading.notes()).noneMatch(note -> note.contains("secret"));
     }
 
@@ -77,7 +79,7 @@ final class KafkaVariablesTest {
     void aBrokerWithAFileIgnoresThem(@TempDir Path directory) throws Exception {
         Optional<Path> file = Optional.of(Files.writeString(directory.resolve("broker.properties"), "broker.id=1"));
         ConfigReading reading = ConfigLoader.read(file, COMPOSE, List.of());
-        assertThat(reading.config()).isEqualTo(ConfigLoader.load(file, Map.of(), List.of()));
+        assertThat(reading.config()).usingRecursiveComparison().isEqualTo(ConfigLoader.load(file, Map.of(), List.of()));
         assertThat(reading.notes()).singleElement().asString().contains("listeners", "kafka.variables.enable=true");
     }
 

@@ -114,6 +114,7 @@ final class SaslVariablesTest {
         }
         ConfigReading secure = read(variables + SECURE);
         assertThat(secure.config())
+                .usingRecursiveComparison()
                 .isEqualTo(read(variable + "=" + value + "\n" + SECURE).config());
         assertThat(secure.notes().getFirst()).contains(listeners, "is ignored", variable);
     }

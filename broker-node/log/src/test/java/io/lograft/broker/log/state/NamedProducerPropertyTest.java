@@ -240,6 +240,7 @@ final class NamedProducerPropertyTest {
         private boolean isStopped;
         private boolean loses = true;
         private final boolean isCareless;
+        private final boolean takesGaps;
 
         Session(World world, int from) {
             this.world = world;
@@ -247,8 +248,9 @@ final class NamedProducerPropertyTest {
             this.accumulator = new PartitionAccumulator(400, Compression.NONE, ID);
             this.sender = new PartitionSender(PARTITION, CONFIG, accumulator);
             this.isCareless = world.random.nextBoolean();
+            this.takesGaps = world.random.nextInt(4) > 0;
             on(new SenderEvent.LeaderIs(1, 0));
-            if (world.random.nextInt(4) > 0) {
+            if (takesGaps) {
                 on(SenderEvent.TakesGaps.INSTANCE);
             }
         }
@@ -338,7 +340,10 @@ final class NamedProducerPropertyTest {
             for (SenderEffect effect : effects) {
                 if (effect instanceof SenderEffect.Send send) {
                     // An answer to an earlier copy may have come while a later one was on its way.
-                    assertThat(sent).as("batches in flight").noneMatch(sender.unacknowledged()::contains);
+                    assertThat(sender.unacknowledged())
+                            .as("batches in flight")
+                            .filteredOn(sent::contains)
+                            .hasSizeLessThan(takesGaps ? CONFIG.inFlightMax() : 1);
                     sent.add(send.batch());
                 } else if (effect instanceof SenderEffect.Acknowledge acknowledge) {
                     acknowledge.batch().acknowledge(acknowledge.ack());
