@@ -47,14 +47,18 @@ final class GivenUpRecords {
             return true;
         }
         isSaving = true;
-        partition.ports().flushThreads().execute(() -> {
-            boolean mayGo = save(dropped);
-            partition.loop().execute(() -> {
+        partition.loop().execute(() -> beginSaving(dropped));
+        return false;
+    }
+
+    /** The log is lent out, so that neither retention nor compaction changes the files that are being copied. */
+    private void beginSaving(Dropped dropped) {
+        if (!isStopped) {
+            partition.loop().lendLog(() -> save(dropped), mayGo -> {
                 isSaving = false;
                 released = mayGo ? dropped : null;
             });
-        });
-        return false;
+        }
     }
 
     /** Without room the records go unsaved, because the partition may need this replica to take writes again. */
