@@ -102,11 +102,13 @@ final class LogRepairCommand implements Callable<Integer> {
                 failures.add(name + " cannot be repaired: " + DiskFault.inWords(failed));
             }
         }
-        List<String> lines = repaired.stream().map(LogRepairCommand::describe).toList();
+        List<String> lines =
+                repaired.stream().flatMap(log -> describe(log).lines()).toList();
         return Result.of(repaired, out -> {
                     lines.forEach(out::println);
                     if (lines.isEmpty() && failures.isEmpty()) {
-                        out.println("no log needs a repair");
+                        out.println(
+                                "no log is too damaged to open; to check all records, run: lograft log dump --verify");
                     }
                 })
                 .then(() -> {

@@ -34,9 +34,11 @@ final class LogRepairCommandTest {
         Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), (int) Files.size(segment) - 1));
         String partition = segment.getParent().toString();
 
-        assertThat(run(0, "log", "repair", partition)).contains("ends at offset", ".1-kept", "--unclean");
+        assertThat(run(0, "log", "repair", partition))
+                .contains("ends at offset", "\n  damage: ", ".1-kept", "--unclean");
         run(0, "log", "dump", "--verify", partition);
-        assertThat(run(0, "log", "repair", root.toString())).isEqualTo("no log needs a repair\n");
+        assertThat(run(0, "log", "repair", root.toString()))
+                .isEqualTo("no log is too damaged to open; to check all records, run: lograft log dump --verify\n");
         assertThat(run(2, "log", "repair", segment.toString())).contains("neither a log directory");
 
         Files.delete(segment.resolveSibling("partition.metadata"));
