@@ -124,6 +124,7 @@ class PlantedTroublesTest {
                         "MirrorBehind",
                         "MirrorFailed",
                         "RemoteStorageFailing",
+                        "ReplicaDamaged",
                         "RequestsFailing",
                         "TransactionOpenTooLong",
                         "UploadsBehind",
