@@ -2,7 +2,7 @@ package io.lograft.it.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.legacy.OffsetsBackup;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;

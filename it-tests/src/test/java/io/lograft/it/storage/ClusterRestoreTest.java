@@ -3,7 +3,7 @@ package io.lograft.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.OffsetsBackup;
+import io.lograft.broker.remote.legacy.OffsetsBackup;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.client.Credentials;

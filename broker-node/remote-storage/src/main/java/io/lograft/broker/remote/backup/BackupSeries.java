@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * The backups in one directory of the store. It writes one if the content has changed, and deletes all but the newest
  * few. Owned by: the context's loop.
  */
-final class BackupSeries {
+public final class BackupSeries {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSeries.class);
     private static final long WARN_AGAIN_MS = 600_000;
 
@@ -34,19 +34,19 @@ final class BackupSeries {
     private long changedSinceMs = Long.MAX_VALUE;
     private long warnAtMs = Long.MIN_VALUE;
 
-    BackupSeries(BackupContext context, String directory, int keptCount) {
+    public BackupSeries(BackupContext context, String directory, int keptCount) {
         this.context = context;
         this.directory = directory;
         this.keptCount = keptCount;
     }
 
     /** For how long a change has been known without being saved; 0 if there is none. */
-    long overdueMs() {
+    public long overdueMs() {
         return changedSinceMs == Long.MAX_VALUE ? 0 : context.loop().clock().nowMs() - changedSinceMs;
     }
 
     /** When the newest backup was written; 0 before the first that this series knows of. */
-    long savedMs() {
+    public long savedMs() {
         return savedMs;
     }
 
@@ -56,7 +56,7 @@ final class BackupSeries {
      * @param content only for comparisons. No first backup is written for an empty one
      * @param bytesAt encodes the backup of a time, on another thread
      */
-    void offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
+    public void offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
         if (isBusy || content.equals(saved)) {
             return;
         }
@@ -135,7 +135,7 @@ final class BackupSeries {
         }
     }
 
-    void warn(String trouble, Throwable failure) {
+    public void warn(String trouble, Throwable failure) {
         long nowMs = context.loop().clock().nowMs();
         if (nowMs >= warnAtMs) {
             warnAtMs = nowMs + WARN_AGAIN_MS;

@@ -16,7 +16,9 @@ public enum BackupKeys {
     METADATA,
     /** The order is the metadata's index too. */
     SCHEMAS,
-    /** The order is the coordinator's leader epoch, as it is for queues. */
+    /** Restore points. The order is the metadata's index at which the point was begun. */
+    POINTS,
+    /** Before metadata version 7. The order is the coordinator's leader epoch, as it is for queues. */
     GROUPS,
     QUEUES;
 

@@ -15,28 +15,31 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** The frame around a manifest, a page, an index, saved offsets or schemas: a magic number, a version, the content, and a checksum of all. */
-enum Envelope {
+/** The frame around a manifest, a page, an index, or a backup: a magic number, a version, the content, and a checksum of all. */
+public enum Envelope {
     MANIFEST(0x4c47524d),
     PAGE(0x4c475250),
     INDEX(0x4c475249),
     OFFSETS(0x4c475247),
-    SCHEMAS(0x4c475253);
+    SCHEMAS(0x4c475253),
+    POINT(0x4c475254);
 
     private static final short VERSION = 1;
     private static final int OVERHEAD_BYTES = 10;
 
-    interface Writer {
+    public interface Writer {
         void write(DataOutputStream out) throws IOException;
     }
 
-    interface Element<T> {
+    public interface Element<T> {
         void write(T element, DataOutputStream out) throws IOException;
     }
 
-    interface Reader<T> {
+    public interface Reader<T> {
         T read(DataInputStream in) throws IOException;
     }
 
@@ -46,7 +49,7 @@ enum Envelope {
         this.magic = magic;
     }
 
-    byte[] seal(Writer content) {
+    public byte[] seal(Writer content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(magic);
@@ -59,7 +62,7 @@ enum Envelope {
         return bytes.toByteArray();
     }
 
-    <T> T open(String key, byte[] bytes, Reader<T> content) throws StoreException {
+    public <T> T open(String key, byte[] bytes, Reader<T> content) throws StoreException {
         String what = "the " + name().toLowerCase(Locale.ROOT);
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         int crcPosition = bytes.length - Integer.BYTES;
@@ -80,7 +83,7 @@ enum Envelope {
         }
     }
 
-    static <T> List<T> readList(DataInputStream in, Reader<T> element) throws IOException {
+    public static <T> List<T> readList(DataInputStream in, Reader<T> element) throws IOException {
         List<T> list = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
             list.add(element.read(in));
@@ -88,29 +91,44 @@ enum Envelope {
         return list;
     }
 
-    static <T> void writeList(DataOutputStream out, Collection<T> list, Element<T> element) throws IOException {
+    public static <T> void writeList(DataOutputStream out, Collection<T> list, Element<T> element) throws IOException {
         out.writeInt(list.size());
         for (T one : list) {
             element.write(one, out);
         }
     }
 
-    static void writePartition(DataOutputStream out, PartitionId id) throws IOException {
+    public static void writePartition(DataOutputStream out, PartitionId id) throws IOException {
         out.write(id.topic().toBytes());
         out.writeInt(id.partition());
     }
 
-    static PartitionId readPartition(DataInputStream in) throws IOException {
+    public static PartitionId readPartition(DataInputStream in) throws IOException {
         return new PartitionId(new TopicId(in.readLong(), in.readLong()), in.readInt());
     }
 
-    static void writeText(DataOutputStream out, String text) throws IOException {
+    public static void writeEnds(DataOutputStream whole, SortedMap<PartitionId, Long> ends) throws IOException {
+        writeList(whole, ends.entrySet(), (end, out) -> {
+            writePartition(out, end.getKey());
+            out.writeLong(end.getValue());
+        });
+    }
+
+    public static SortedMap<PartitionId, Long> readEnds(DataInputStream in) throws IOException {
+        SortedMap<PartitionId, Long> ends = new TreeMap<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            ends.put(readPartition(in), in.readLong());
+        }
+        return ends;
+    }
+
+    public static void writeText(DataOutputStream out, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
-    static String readText(DataInputStream in) throws IOException {
+    public static String readText(DataInputStream in) throws IOException {
         return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
     }
 

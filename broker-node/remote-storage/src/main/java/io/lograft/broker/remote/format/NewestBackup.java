@@ -21,6 +21,11 @@ public record NewestBackup<T>(Optional<T> content, long timeMs, List<String> not
         T decode(String key, byte[] bytes) throws StoreException;
     }
 
+    /** Lists the directory first. */
+    public static <T> CompletableFuture<NewestBackup<T>> in(StoreCalls store, String directory, Format<T> format) {
+        return store.listAll(directory).thenCompose(keys -> among(store, BackupKeys.versions(keys), format));
+    }
+
     /** {@code versions} are ascending. It fails only if the store is unavailable. */
     public static <T> CompletableFuture<NewestBackup<T>> among(
             StoreCalls store, List<BackupKeys.Version> versions, Format<T> format) {

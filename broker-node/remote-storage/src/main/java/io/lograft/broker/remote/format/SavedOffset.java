@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
  * @param metadata the text that a consumer has committed with it; for a queue, see {@link #letterEpoch}
  */
 public record SavedOffset(String group, PartitionId partition, long offset, String metadata) {
-    void write(DataOutputStream out) throws IOException {
+    public void write(DataOutputStream out) throws IOException {
         Envelope.writeText(out, group);
         Envelope.writePartition(out, partition);
         out.writeLong(offset);
         Envelope.writeText(out, metadata);
     }
 
-    static SavedOffset read(DataInputStream in) throws IOException {
+    public static SavedOffset read(DataInputStream in) throws IOException {
         return new SavedOffset(Envelope.readText(in), Envelope.readPartition(in), in.readLong(), Envelope.readText(in));
     }
 

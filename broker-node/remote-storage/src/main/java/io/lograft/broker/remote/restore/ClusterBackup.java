@@ -2,8 +2,11 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
+import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.legacy.SavedProgress;
 import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import java.io.ByteArrayInputStream;
@@ -11,15 +14,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The newest readable backups of one cluster.
  *
+ * @param groups empty if there is a restore point, as are the queues
  * @param notes sentences about backups that could not be read
  */
 record ClusterBackup(
         MetadataBackup metadata,
+        NewestBackup<RestorePoint> point,
         SavedProgress groups,
         SavedProgress queues,
         Optional<SchemasBackup> schemas,
@@ -37,26 +43,42 @@ record ClusterBackup(
     static CompletableFuture<ClusterBackup> read(BucketReader bucket, String clusterId) {
         return metadataOf(bucket, clusterId).thenCompose(newest -> {
             MetadataBackup metadata = checked(newest, clusterId);
-            return schemasOf(bucket, clusterId)
-                    .thenCompose(schemas -> SavedProgress.read(bucket, clusterId, BackupKeys.GROUPS)
-                            .thenCombine(
-                                    SavedProgress.read(bucket, clusterId, BackupKeys.QUEUES),
-                                    (groups, queues) -> new ClusterBackup(
-                                            metadata,
-                                            groups,
-                                            queues,
-                                            schemas.content(),
-                                            Stream.of(newest.notes(), groups.notes(), queues.notes(), schemas.notes())
-                                                    .flatMap(List::stream)
-                                                    .toList())));
+            return pointOf(bucket, metadata.image()).thenCompose(point -> {
+                var schemas = schemasOf(bucket, clusterId);
+                Function<BackupKeys, CompletableFuture<SavedProgress>> legacy =
+                        kind -> point.content().isPresent()
+                                ? CompletableFuture.completedFuture(SavedProgress.NONE)
+                                : SavedProgress.read(bucket.store(), clusterId, kind);
+                var groups = legacy.apply(BackupKeys.GROUPS);
+                var queues = legacy.apply(BackupKeys.QUEUES);
+                return CompletableFuture.allOf(schemas, groups, queues)
+                        .thenApply(all -> new ClusterBackup(
+                                metadata,
+                                point,
+                                groups.join(),
+                                queues.join(),
+                                schemas.join().content(),
+                                Stream.of(
+                                                newest.notes(),
+                                                point.notes(),
+                                                groups.join().notes(),
+                                                queues.join().notes(),
+                                                schemas.join().notes())
+                                        .flatMap(List::stream)
+                                        .toList()));
+            });
         });
     }
 
+    /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
+    static CompletableFuture<NewestBackup<RestorePoint>> pointOf(BucketReader bucket, ClusterImage image) {
+        return image.metadataVersion() < MetadataVersion.BROKER_HEALTH
+                ? CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()))
+                : NewestBackup.in(bucket.store(), BackupKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode);
+    }
+
     private static CompletableFuture<NewestBackup<SchemasBackup>> schemasOf(BucketReader bucket, String clusterId) {
-        return bucket.store()
-                .listAll(BackupKeys.SCHEMAS.prefix(clusterId))
-                .thenCompose(
-                        keys -> NewestBackup.among(bucket.store(), BackupKeys.versions(keys), SchemasBackup::decode));
+        return NewestBackup.in(bucket.store(), BackupKeys.SCHEMAS.prefix(clusterId), SchemasBackup::decode);
     }
 
     private static MetadataBackup checked(NewestBackup<MetadataBackup> newest, String clusterId) {
@@ -89,6 +111,6 @@ record ClusterBackup(
 
     /** When the newest offsets were saved; 0 if there are none. */
     long offsetsMs() {
-        return Math.max(groups.timeMs(), queues.timeMs());
+        return Math.max(point.timeMs(), Math.max(groups.timeMs(), queues.timeMs()));
     }
 }

@@ -1,48 +1,27 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.queue.redrive.RedriveEvent;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.format.SavedStage;
-import io.lograft.broker.remote.format.SavedStage.Checkpoint;
+import io.lograft.broker.remote.legacy.StagePlan;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.RemoteExtent;
-import io.lograft.metadata.command.SettingsOwner;
-import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.setting.QueueSettingTable;
-import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Where groups and queues continue after the restore of a cluster. Offsets are saved far more often than records are
- * uploaded. So a saved offset may stand for work whose output is lost, and that work has to be done again. Pure.
- */
+/** Where groups and queues continue after the restore of a cluster. Pure. */
 final class OffsetPlan {
-    private final ClusterImage saved;
     private final SortedMap<PartitionId, RemoteExtent> extents;
-    private final Map<TopicId, TopicRecord> topics = new HashMap<>();
     private final SortedMap<String, List<SavedOffset>> groups = new TreeMap<>();
     private final SortedMap<String, List<SavedOffset>> queues = new TreeMap<>();
-
-    /** They only hold how far a queue's dead letters are redriven. Rewinding one would repeat finished work. */
-    private final Set<String> redriveGroups = new HashSet<>();
-
     private final List<GroupAtRisk> atRisk = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -51,207 +30,87 @@ final class OffsetPlan {
             ClusterBackup backup,
             List<RestorePlan.PlannedTopic> planned,
             SortedMap<PartitionId, RemoteExtent> extents) {
-        this.saved = backup.image();
         this.extents = extents;
-        planned.forEach(topic -> topics.put(topic.id(), topic.shape().topic()));
-        backup.queues().offsets().forEach(offset -> redriveGroups.add(offset.group() + ".redrive"));
-        Map<String, SavedStage> groupStages = byName(backup.groups().stages());
-        restorable(backup.groups())
-                .forEach((group, offsets) -> groups.put(group, ofGroup(group, offsets, groupStages.get(group))));
-        restorable(backup.queues()).forEach((queue, offsets) -> {
-            if (groups.containsKey(queue)) {
-                notes.add("queue " + queue + " is not restored, because a consumer group has its name");
-            } else {
-                queues.put(queue, withAllPartitions(queue, ofQueue(queue, offsets, backup.queues())));
+        List<TopicRecord> topics =
+                planned.stream().map(topic -> topic.shape().topic()).toList();
+        backup.point()
+                .content()
+                .ifPresentOrElse(
+                        point -> continueAt(point, topics),
+                        () -> continueAt(
+                                new StagePlan(backup.image(), backup.groups(), backup.queues(), topics, extents)));
+        for (String group : groups.keySet()) {
+            if (queues.remove(group) != null) {
+                notes.add("queue " + group + " is not restored, because a consumer group has its name");
             }
-        });
-        groups.replaceAll((group, offsets) ->
-                offsets.stream().map(this::notAheadOfItsQueue).toList());
-    }
-
-    /**
-     * The copy of a redrive's position is saved apart from the queue, and may be newer. The queue would then have
-     * neither the records that the redrive has opened, nor their letters.
-     */
-    private SavedOffset notAheadOfItsQueue(SavedOffset offset) {
-        if (!offset.metadata().equals(RedriveEvent.GroupOffset.COPY_TEXT)) {
-            return offset;
         }
-        return offset.upTo(queues.getOrDefault(offset.group().replaceFirst("\\.redrive$", ""), List.of()).stream()
-                .filter(position -> !position.isStart() && position.partition().equals(offset.partition()))
-                .mapToLong(SavedOffset::offset)
-                .findFirst()
-                .orElse(0));
+        // A queue saves only the partitions that it has started on. The others were added later.
+        queues.replaceAll((queue, offsets) -> withStarts(queue, offsets, id -> true));
     }
 
-    private static Map<String, SavedStage> byName(List<SavedStage> stages) {
-        return stages.stream().collect(Collectors.toMap(SavedStage::group, stage -> stage, (one, other) -> other));
+    private void continueAt(RestorePoint point, List<TopicRecord> topics) {
+        // A consumer without an offset may begin at the end, and would skip a partition whose records are all newer.
+        Predicate<PartitionId> isNewer =
+                id -> extents.get(id).hasRecords() && !point.ends().containsKey(id);
+        restorable(point.groups()).forEach((group, offsets) -> groups.put(group, withStarts(group, offsets, isNewer)));
+        queues.putAll(restorable(point.queues()));
+
+        List<String> cut = topics.stream()
+                .filter(topic -> TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY)
+                .filter(topic -> partitionsOf(topic.id())
+                        .anyMatch(
+                                id -> extents.get(id).endOffset() < point.ends().getOrDefault(id, 0L)))
+                .map(TopicRecord::name)
+                .toList();
+        if (!cut.isEmpty()) {
+            GroupAtRisk.Builder risk = GroupAtRisk.newBuilder()
+                    .setReason("remote storage has lost records of the restore point in " + Amount.some(cut));
+            notes.add(risk.getReason());
+            groups.keySet().forEach(group -> atRisk.add(risk.setName(group).build()));
+            queues.keySet()
+                    .forEach(queue ->
+                            atRisk.add(risk.setName(queue).setIsQueue(true).build()));
+        }
     }
 
-    /** An offset beyond the restored end would skip the records that are written next. */
-    private SortedMap<String, List<SavedOffset>> restorable(SavedProgress progress) {
-        return SavedOffset.byGroup(progress.offsets().stream()
+    private void continueAt(StagePlan stages) {
+        groups.putAll(stages.groups());
+        queues.putAll(stages.queues());
+        atRisk.addAll(stages.atRisk());
+        notes.addAll(stages.notes());
+    }
+
+    private SortedMap<String, List<SavedOffset>> restorable(List<SavedOffset> offsets) {
+        return SavedOffset.byGroup(offsets.stream()
                 .filter(offset -> extents.containsKey(offset.partition()))
-                .map(offset -> offset.upTo(readableEnd(progress, offset)))
+                .map(this::inRange)
                 .toList());
     }
 
-    /** Records of later epochs cannot have been read. They are below an offset only if the topic was restored since. */
-    private long readableEnd(SavedProgress progress, SavedOffset offset) {
-        return endOf(offset.partition(), progress.leaderEpochs().getOrDefault(offset, Integer.MAX_VALUE));
+    /** Retention may have passed an offset since, and a topic without uploads is empty. A consumer would reset such an offset. */
+    private SavedOffset inRange(SavedOffset saved) {
+        RemoteExtent extent = extents.get(saved.partition());
+        long offset = Math.clamp(saved.offset(), extent.startOffset(), extent.endOffset());
+        return new SavedOffset(saved.group(), saved.partition(), offset, saved.metadata());
     }
 
-    private long endOf(PartitionId partition, int leaderEpoch) {
-        return extents.getOrDefault(partition, RemoteExtent.NONE).endOfEpoch(leaderEpoch);
-    }
-
-    /** {@code stage} is null for a group that is not known to have committed in a transaction. */
-    private List<SavedOffset> ofGroup(String group, List<SavedOffset> offsets, SavedStage stage) {
-        if (stage != null) {
-            return agreed(GroupAtRisk.newBuilder().setName(group), Map.of(stage, offsets));
-        }
-        if (redriveGroups.contains(group)) {
-            return offsets;
-        }
-        long inputCount = offsets.stream()
-                .map(offset -> offset.partition().topic())
-                .distinct()
-                .count();
-        if (topics.size() > inputCount) {
-            risk(
-                    GroupAtRisk.newBuilder().setName(group),
-                    offsets,
-                    "the backup does not show whether it writes to other topics");
-        }
-        return offsets;
-    }
-
-    /** A queue has no stage if it has no dead letters, and in a backup from before metadata version 6. */
-    private List<SavedOffset> ofQueue(String queue, List<SavedOffset> offsets, SavedProgress progress) {
-        GroupAtRisk.Builder who = GroupAtRisk.newBuilder().setName(queue).setIsQueue(true);
-        SortedSet<TopicId> letters = new TreeSet<>();
-        QueueSettingTable.SHARE_DEAD_LETTER_TOPIC
-                .ofGroup(saved.settings(SettingsOwner.group(queue)))
-                .flatMap(saved::topic)
-                .ifPresent(topic -> letters.add(topic.id()));
-        if (letters.isEmpty()
-                && offsets.stream().allMatch(offset -> progress.stageOf(offset).isEmpty())) {
-            return offsets;
-        }
-        SavedStage unknown = new SavedStage(queue, letters, List.of());
-        Map<SavedStage, List<SavedOffset>> shards = offsets.stream()
-                .collect(Collectors.groupingBy(
-                        offset -> progress.stageOf(offset).orElse(unknown), LinkedHashMap::new, Collectors.toList()));
-        List<SavedOffset> agreed = agreed(who, shards);
-        if (shards.size() == 1 || agreed.stream().allMatch(SavedOffset::isStart)) {
-            return agreed;
-        }
-        // The position of redrives may be newer than the records that they have opened in another backup.
-        notes.add("the next redrive of queue " + queue
-                + " begins at its first dead letter, so it may offer records that are finished");
-        return agreed.stream().filter(SavedOffset::isStart).toList();
-    }
-
-    /** {@code shards} has each stage with the offsets that were saved together with it. */
-    private List<SavedOffset> agreed(GroupAtRisk.Builder who, Map<SavedStage, List<SavedOffset>> shards) {
-        List<SavedOffset> offsets = new ArrayList<>();
-        List<SavedOffset> agreed = new ArrayList<>();
-        Set<TopicId> outputs = new HashSet<>();
-        shards.forEach((stage, own) -> {
-            offsets.addAll(own);
-            outputs.addAll(stage.outputs());
-            agreed.addAll(covered(stage)
-                    .map(checkpoint -> stage.backTo(checkpoint, own, this::endOf).stream()
-                            .map(this::fromStart)
-                            .toList())
-                    .orElse(own));
-        });
-        long againCount = passedCount(offsets) - passedCount(agreed);
-        if (againCount > 0) {
-            notes.add((who.getIsQueue() ? "queue " : "group ") + who.getName() + " goes back by "
-                    + Amount.of(againCount, "offset") + ", because what it wrote to "
-                    + names(outputs, id -> true)
-                    + " after that may not be restored; it may write some of that twice");
-        }
-        if (shards.keySet().stream().anyMatch(this::wroteToEmptied)) {
-            risk(
-                    who,
-                    agreed,
-                    "it writes to " + names(outputs, this::isEmptied) + ", which does not use remote storage");
-        } else if (shards.keySet().stream().anyMatch(stage -> covered(stage).isEmpty())) {
-            risk(
-                    who,
-                    agreed,
-                    "no saved offset is known to agree with what is restored of " + names(outputs, id -> true));
-        }
-        return agreed;
-    }
-
-    private Optional<Checkpoint> covered(SavedStage stage) {
-        return stage.newestCovered(this::isUploaded, this::endOf);
-    }
-
-    private boolean wroteToEmptied(SavedStage stage) {
-        return stage.outputs().stream().anyMatch(this::isEmptied)
-                && (stage.checkpoints().isEmpty()
-                        || stage.checkpoints().stream()
-                                .anyMatch(checkpoint -> !checkpoint.isCovered(this::isEmptied, this::endOf)));
-    }
-
-    private boolean isUploaded(TopicId id) {
-        return topics.containsKey(id)
-                && RemoteSettingTable.REMOTE_STORAGE
-                        .ofTopic(topics.get(id).configs())
-                        .orElse(false);
-    }
-
-    /** True for a topic that comes back without its records. */
-    private boolean isEmptied(TopicId id) {
-        return topics.containsKey(id) && !isUploaded(id);
-    }
-
-    private String names(Set<TopicId> ids, Predicate<TopicId> filter) {
-        return Amount.some(ids.stream()
-                .filter(filter.and(topics::containsKey))
-                .map(id -> topics.get(id).name())
-                .sorted()
-                .toList());
-    }
-
-    /** An offset below the start would be reset by the consumer's policy, which may be to skip to the end. */
-    private SavedOffset fromStart(SavedOffset offset) {
-        long start = extents.get(offset.partition()).startOffset();
-        return new SavedOffset(offset.group(), offset.partition(), Math.max(start, offset.offset()), offset.metadata());
-    }
-
-    /** How many restored offsets a group passes over if it continues at these. */
-    private long passedCount(List<SavedOffset> offsets) {
-        return offsets.stream()
-                .filter(SavedOffset::isStart)
-                .mapToLong(offset -> fromStart(offset).offset()
-                        - extents.get(offset.partition()).startOffset())
-                .sum();
-    }
-
-    private void risk(GroupAtRisk.Builder who, List<SavedOffset> offsets, String reason) {
-        if (passedCount(offsets) > 0) {
-            atRisk.add(who.setReason(reason).build());
-        }
-    }
-
-    /** A queue saves only the partitions that it has started on. The others were added later, and are read whole. */
-    private List<SavedOffset> withAllPartitions(String queue, List<SavedOffset> started) {
+    /** Adds the first offsets of the other partitions of the topics that it reads. */
+    private List<SavedOffset> withStarts(String name, List<SavedOffset> saved, Predicate<PartitionId> isReadWhole) {
         SortedMap<PartitionId, SavedOffset> all = new TreeMap<>();
-        started.forEach(offset -> all.put(offset.partition(), offset));
-        for (TopicId topic : started.stream()
+        saved.forEach(offset -> all.put(offset.partition(), offset));
+        saved.stream()
                 .filter(SavedOffset::isStart)
                 .map(offset -> offset.partition().topic())
                 .distinct()
-                .toList()) {
-            extents.subMap(new PartitionId(topic, 0), new PartitionId(topic, Integer.MAX_VALUE))
-                    .forEach((id, extent) -> all.putIfAbsent(id, new SavedOffset(queue, id, extent.startOffset(), "")));
-        }
+                .flatMap(this::partitionsOf)
+                .filter(isReadWhole)
+                .forEach(id -> all.putIfAbsent(
+                        id, new SavedOffset(name, id, extents.get(id).startOffset(), "")));
         return List.copyOf(all.values());
+    }
+
+    private Stream<PartitionId> partitionsOf(TopicId topic) {
+        return extents.subMap(new PartitionId(topic, 0), new PartitionId(topic, Integer.MAX_VALUE)).keySet().stream();
     }
 
     SortedMap<String, List<SavedOffset>> groups() {

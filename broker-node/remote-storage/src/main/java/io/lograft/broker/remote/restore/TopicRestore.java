@@ -1,6 +1,8 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.legacy.LostOutput;
+import io.lograft.broker.remote.legacy.SavedProgress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -63,9 +65,9 @@ public record TopicRestore(RestoreContext context) {
                                 RestoreRules.shapeOf(topic), image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
         LostOutput lost = new LostOutput(before, id, topic.name());
-        return SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.GROUPS)
+        return SavedProgress.read(context.bucket().store(), image.clusterId(), BackupKeys.GROUPS)
                 .thenCombine(
-                        SavedProgress.read(context.bucket(), image.clusterId(), BackupKeys.QUEUES),
+                        SavedProgress.read(context.bucket().store(), image.clusterId(), BackupKeys.QUEUES),
                         (groups, queues) -> report.addAllGroupsAtRisk(lost.ofGroups(groups))
                                 .addAllGroupsAtRisk(lost.ofQueues(queues))
                                 .addAllNotes(Stream.concat(groups.notes().stream(), queues.notes().stream())

@@ -1,8 +1,8 @@
 package io.lograft.broker.sim.combined;
 
 import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.legacy.OffsetsBackup;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;

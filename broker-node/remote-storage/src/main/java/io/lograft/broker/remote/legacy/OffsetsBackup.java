@@ -1,5 +1,7 @@
-package io.lograft.broker.remote.format;
+package io.lograft.broker.remote.legacy;
 
+import io.lograft.broker.remote.format.Envelope;
+import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.model.PartitionId;
 import java.io.DataInputStream;

@@ -1,8 +1,9 @@
-package io.lograft.broker.remote.backup;
+package io.lograft.broker.remote.legacy;
 
-import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.BackupSeries;
+import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.NewestBackup;
-import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.command.MetadataVersion;
 import java.util.Comparator;
@@ -73,10 +74,7 @@ final class OffsetSeries {
         }
         isLoading = true;
         loadingSinceMs = Math.min(loadingSinceMs, context.loop().clock().nowMs());
-        var unused = context.store()
-                .listAll(directory)
-                .thenCompose(
-                        keys -> NewestBackup.among(context.store(), BackupKeys.versions(keys), OffsetsBackup::decode))
+        var unused = NewestBackup.in(context.store(), directory, OffsetsBackup::decode)
                 .whenCompleteAsync(
                         (newest, failure) -> {
                             isLoading = false;

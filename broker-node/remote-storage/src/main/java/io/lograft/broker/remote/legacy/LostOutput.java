@@ -1,8 +1,6 @@
-package io.lograft.broker.remote.restore;
+package io.lograft.broker.remote.legacy;
 
-import io.lograft.broker.remote.format.RemainingEnds;
 import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.format.SavedStage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
@@ -21,8 +19,8 @@ import java.util.stream.Collectors;
  *
  * @param image from before the restore
  */
-record LostOutput(ClusterImage image, TopicId topic, String topicName) {
-    List<GroupAtRisk> ofGroups(SavedProgress groups) {
+public record LostOutput(ClusterImage image, TopicId topic, String topicName) {
+    public List<GroupAtRisk> ofGroups(SavedProgress groups) {
         return among(
                 groups,
                 GroupAtRisk.newBuilder()
@@ -30,7 +28,7 @@ record LostOutput(ClusterImage image, TopicId topic, String topicName) {
                         .build());
     }
 
-    List<GroupAtRisk> ofQueues(SavedProgress queues) {
+    public List<GroupAtRisk> ofQueues(SavedProgress queues) {
         return among(
                 queues,
                 GroupAtRisk.newBuilder()

@@ -1,4 +1,4 @@
-package io.lograft.broker.remote.format;
+package io.lograft.broker.remote.legacy;
 
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.PartitionId;

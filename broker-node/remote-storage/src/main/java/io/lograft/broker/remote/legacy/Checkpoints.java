@@ -1,10 +1,7 @@
-package io.lograft.broker.remote.backup;
+package io.lograft.broker.remote.legacy;
 
-import io.lograft.broker.remote.format.OffsetsBackup;
-import io.lograft.broker.remote.format.RemainingEnds;
 import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.format.SavedStage;
-import io.lograft.broker.remote.format.SavedStage.Checkpoint;
+import io.lograft.broker.remote.legacy.SavedStage.Checkpoint;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.model.PartitionId;

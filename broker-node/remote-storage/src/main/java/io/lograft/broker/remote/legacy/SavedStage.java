@@ -1,5 +1,7 @@
-package io.lograft.broker.remote.format;
+package io.lograft.broker.remote.legacy;
 
+import io.lograft.broker.remote.format.Envelope;
+import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.io.DataInputStream;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -92,14 +93,9 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
         Envelope.writeList(whole, outputs, (topic, out) -> out.write(topic.toBytes()));
         Envelope.writeList(whole, checkpoints, (checkpoint, out) -> {
             Envelope.writeList(out, checkpoint.offsets, SavedOffset::write);
-            Envelope.writeList(out, checkpoint.ends.entrySet(), SavedStage::writeEnd);
+            Envelope.writeEnds(out, checkpoint.ends);
             OffsetsBackup.writeEpochs(out, checkpoint.leaderEpochs);
         });
-    }
-
-    private static void writeEnd(Map.Entry<PartitionId, Long> end, DataOutputStream out) throws IOException {
-        Envelope.writePartition(out, end.getKey());
-        out.writeLong(end.getValue());
     }
 
     static SavedStage read(DataInputStream whole) throws IOException {
@@ -109,14 +105,8 @@ public record SavedStage(String group, SortedSet<TopicId> outputs, List<Checkpoi
                 Envelope.readList(
                         whole,
                         in -> new Checkpoint(
-                                Envelope.readList(in, SavedOffset::read), readEnds(in), OffsetsBackup.readEpochs(in))));
-    }
-
-    private static SortedMap<PartitionId, Long> readEnds(DataInputStream in) throws IOException {
-        SortedMap<PartitionId, Long> ends = new TreeMap<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            ends.put(Envelope.readPartition(in), in.readLong());
-        }
-        return ends;
+                                Envelope.readList(in, SavedOffset::read),
+                                Envelope.readEnds(in),
+                                OffsetsBackup.readEpochs(in))));
     }
 }

@@ -1,10 +1,9 @@
-package io.lograft.broker.remote.restore;
+package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
-import io.lograft.broker.remote.format.OffsetsBackup;
 import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.format.SavedStage;
+import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.model.PartitionId;
 import java.util.HashMap;
 import java.util.List;
@@ -23,22 +22,25 @@ import java.util.stream.Collectors;
  * @param timeMs when the newest was written; 0 if there is none
  * @param notes sentences about backups that could not be read
  */
-record SavedProgress(
+public record SavedProgress(
         List<SavedOffset> offsets,
         List<SavedStage> stages,
         Map<Map.Entry<String, PartitionId>, SavedStage> stagesOfOffsets,
         Map<SavedOffset, Integer> leaderEpochs,
         long timeMs,
         List<String> notes) {
-    static CompletableFuture<SavedProgress> read(BucketReader bucket, String clusterId, BackupKeys kind) {
-        return bucket.store().listAll(kind.prefix(clusterId)).thenCompose(keys -> {
+    public static final SavedProgress NONE = joined(List.of());
+
+    public static CompletableFuture<SavedProgress> read(StoreCalls store, String clusterId, BackupKeys kind) {
+        return store.listAll(kind.prefix(clusterId)).thenCompose(keys -> {
             var shards = BackupKeys.versions(keys).stream()
                     .collect(Collectors.groupingBy(BackupKeys.Version::directory, TreeMap::new, Collectors.toList()));
-            return Turns.each(
-                            List.copyOf(shards.values()),
-                            BucketReader.WIDTH,
-                            versions -> NewestBackup.among(bucket.store(), versions, OffsetsBackup::decode))
-                    .thenApply(SavedProgress::joined);
+            var reads = shards.values().stream()
+                    .map(versions -> NewestBackup.among(store, versions, OffsetsBackup::decode))
+                    .toList();
+            return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                    .thenApply(all ->
+                            joined(reads.stream().map(CompletableFuture::join).toList()));
         });
     }
 

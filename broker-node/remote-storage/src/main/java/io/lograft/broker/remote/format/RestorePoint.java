@@ -1,0 +1,34 @@
+package io.lograft.broker.remote.format;
+
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.model.PartitionId;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * Where all groups and queues continue after a cluster's restore. It is written only once the store has every record
+ * that was acknowledged before these positions were read.
+ *
+ * @param queues their starts, and the positions of their redrives
+ * @param ends each partition is uploaded at least so far. Those without records or without uploads are left out
+ */
+public record RestorePoint(List<SavedOffset> groups, List<SavedOffset> queues, SortedMap<PartitionId, Long> ends) {
+    public byte[] encode() {
+        return Envelope.POINT.seal(out -> {
+            Envelope.writeList(out, groups, SavedOffset::write);
+            Envelope.writeList(out, queues, SavedOffset::write);
+            Envelope.writeEnds(out, ends);
+        });
+    }
+
+    /** The key is needed only for messages. */
+    public static RestorePoint decode(String key, byte[] bytes) throws StoreException {
+        return Envelope.POINT.open(
+                key,
+                bytes,
+                in -> new RestorePoint(
+                        Envelope.readList(in, SavedOffset::read),
+                        Envelope.readList(in, SavedOffset::read),
+                        Envelope.readEnds(in)));
+    }
+}

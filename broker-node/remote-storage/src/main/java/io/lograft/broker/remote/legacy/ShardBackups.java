@@ -1,0 +1,126 @@
+package io.lograft.broker.remote.legacy;
+
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Saves the offsets that this broker coordinates. Owned by: the context's loop. */
+public final class ShardBackups {
+    private static final long LOOK_MS = 2_000;
+
+    /** Asks for the high watermarks in the leader epochs that this broker knows. Those without an answer are left out. */
+    public interface Ends {
+        CompletableFuture<Map<PartitionId, Long>> of(Set<PartitionId> partitions);
+    }
+
+    /** Another broker may have written in between, so a series lasts for one leader epoch. */
+    private record Term(String directory, int leaderEpoch) {}
+
+    private final BackupContext context;
+    private final Supplier<CompletableFuture<List<Backups.ShardOffsets>>> coordinators;
+    private final Ends ends;
+    private Map<Term, OffsetSeries> offsets = Map.of();
+    private boolean isAsking;
+    private Set<TopicId> deletedTopics = Set.of();
+
+    public ShardBackups(
+            BackupContext context, Supplier<CompletableFuture<List<Backups.ShardOffsets>>> coordinators, Ends ends) {
+        this.context = context;
+        this.coordinators = coordinators;
+        this.ends = ends;
+    }
+
+    /** Runs until the loop is closed. Any thread. */
+    public void start(long intervalMs) {
+        context.loop().scheduleEvery(LOOK_MS, this::lookAtDeletions);
+        context.loop().scheduleEvery(intervalMs, this::askForOffsets);
+    }
+
+    /** When the newest backup was written; 0 if there is none. */
+    public long savedMs() {
+        return offsets.values().stream().mapToLong(OffsetSeries::savedMs).max().orElse(0);
+    }
+
+    /** The longest time for which it has tried to save a change. */
+    public long overdueMs() {
+        return offsets.values().stream()
+                .mapToLong(OffsetSeries::overdueMs)
+                .max()
+                .orElse(0);
+    }
+
+    /** The restore of a deleted topic learns from the backups which groups have written to it. */
+    private void lookAtDeletions() {
+        Set<TopicId> deleted = context.image().get().remote().deletedTopics().keySet();
+        if (!isAsking) {
+            if (!deletedTopics.containsAll(deleted)) {
+                askForOffsets();
+            }
+            deletedTopics = deleted;
+        }
+    }
+
+    /** The ends are asked after the offsets, so they include all that was written for those offsets. */
+    private void askForOffsets() {
+        if (isAsking || !Backups.isWorthSaving(context.image().get())) {
+            return;
+        }
+        isAsking = true;
+        ClusterImage asked = context.image().get();
+        var unused = coordinators
+                .get()
+                .thenCompose(shards -> endsOfOutputs(shards)
+                        .thenAccept(found -> context.loop().execute(() -> save(asked, shards, found))))
+                .whenComplete((done, failure) -> context.loop().execute(() -> {
+                    if (failure != null) {
+                        throw new IllegalStateException("the coordinators have failed to tell their offsets", failure);
+                    }
+                    isAsking = false;
+                }));
+    }
+
+    private CompletableFuture<Map<PartitionId, Long>> endsOfOutputs(List<Backups.ShardOffsets> shards) {
+        Set<TopicId> outputs = new HashSet<>();
+        shards.forEach(shard -> shard.outputs().values().forEach(outputs::addAll));
+        return outputs.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : ends.of(
+                        Checkpoints.partitionsOf(context.image().get(), outputs).collect(Collectors.toSet()));
+    }
+
+    private void save(ClusterImage asked, List<Backups.ShardOffsets> shards, Map<PartitionId, Long> outputEnds) {
+        ClusterImage image = context.image().get();
+        Map<Term, OffsetSeries> led = new HashMap<>();
+        for (Backups.ShardOffsets shard : shards) {
+            Term term = new Term(shard.kind().prefix(image.clusterId()) + shard.partition() + "/", shard.leaderEpoch());
+            OffsetSeries series = offsets.getOrDefault(term, new OffsetSeries(context, term.directory()));
+            led.put(term, series);
+            if (shard.offsets().stream().noneMatch(offset -> isRestoredSince(asked, image, offset))) {
+                series.offer(
+                        shard,
+                        new Checkpoints(
+                                image, outputEnds, context.loop().clock().wallMs()));
+            }
+        }
+        offsets = led;
+    }
+
+    /** Such an offset may stand for records that are given up. The next backup has the lowered one. */
+    private static boolean isRestoredSince(ClusterImage asked, ClusterImage now, SavedOffset offset) {
+        TopicId id = offset.partition().topic();
+        return now.topic(id).map(TopicImage::restoredEpoch).orElse(0)
+                > asked.topic(id).map(TopicImage::restoredEpoch).orElse(0);
+    }
+}
