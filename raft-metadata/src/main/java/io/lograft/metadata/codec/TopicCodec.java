@@ -6,6 +6,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.command.TopicGrowth;
 import io.lograft.model.BrokerId;
+import io.lograft.model.OffsetGaps;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 import java.util.List;
@@ -123,6 +124,20 @@ final class TopicCodec {
             ProtoFields.requireKnown("record TOPIC", addition);
             addedMs.put(addition.getFirstPartition(), addition.getTimeMs());
         }
-        return new TopicGrowth(stored.getWantedReplicaCount(), addedMs);
+        stored.getOffsetGapsList().forEach(gaps -> ProtoFields.requireKnown("record TOPIC", gaps));
+        return new TopicGrowth(
+                stored.getWantedReplicaCount(),
+                addedMs,
+                stored.getOffsetGapsList().stream()
+                        .map(gaps -> new OffsetGaps(gaps.getBoundsList()))
+                        .toList());
+    }
+
+    static List<StoredRecord.Topic.Gaps> offsetGaps(TopicGrowth growth) {
+        return growth.offsetGaps().stream()
+                .map(gaps -> StoredRecord.Topic.Gaps.newBuilder()
+                        .addAllBounds(gaps.bounds())
+                        .build())
+                .toList();
     }
 }

@@ -355,6 +355,15 @@ public sealed interface MetadataCommand {
     record RestoreFromStorage(RestoreStep step) implements MetadataCommand {
         @Override
         public int neededVersion() {
+            List<MetadataRecord.DeletedTopicRecord> topics = switch (step) {
+                case RestoreStep.Create create -> List.of(create.topic());
+                case RestoreStep.Adopt adopt -> adopt.deletedTopics();
+                default -> List.of();
+            };
+            if (topics.stream()
+                    .anyMatch(shape -> !shape.topic().growth().offsetGaps().isEmpty())) {
+                return MetadataVersion.BROKER_HEALTH;
+            }
             boolean hasNameOrTime = step instanceof RestoreStep.Undelete undelete
                     && (!undelete.newName().isEmpty() || undelete.timeMs() != 0);
             return hasNameOrTime ? MetadataVersion.STORED_PROCEDURES : MetadataVersion.KAFKA_PARITY;

@@ -201,6 +201,19 @@ public sealed interface MetadataRecord {
             configs = Collections.unmodifiableSortedMap(new TreeMap<>(configs));
         }
 
+        public TopicRecord with(SortedMap<String, String> otherConfigs, TopicGrowth otherGrowth) {
+            return new TopicRecord(
+                    id,
+                    name,
+                    minInsyncReplicas,
+                    flushMode,
+                    otherConfigs,
+                    internal,
+                    otherGrowth,
+                    restoredEpoch,
+                    restoredMs);
+        }
+
         @Override
         public String key() {
             return topicKey(id);
@@ -442,6 +455,10 @@ public sealed interface MetadataRecord {
                     isPurging ? deletedMs : 0,
                     isPurging,
                     Math.max(nextEpoch, epochMin));
+        }
+
+        public DeletedTopicRecord with(TopicRecord changed) {
+            return new DeletedTopicRecord(changed, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch);
         }
 
         @Override

@@ -25,6 +25,7 @@ import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.schema.registry.RegistryException;
 import io.lograft.broker.schema.registry.RegistryImage;
+import io.lograft.broker.schema.registry.SchemaIdJump;
 import io.lograft.broker.schema.store.RegistryCodec;
 import io.lograft.broker.schema.store.SchemaStore;
 import io.lograft.broker.service.AccessChanges;
@@ -91,7 +92,7 @@ record NodeRestores(
                 context,
                 config.url(),
                 new OffsetDelivery(shared.shareGroups(), parts.peers(), context),
-                saved -> CompletableFuture.runAsync(() -> restore(saved), work));
+                (saved, jumpCount) -> CompletableFuture.runAsync(() -> restore(saved, jumpCount), work));
         if (config.url().isPresent()) {
             keepSweeping(context, config);
             loop.scheduleEvery(
@@ -100,9 +101,14 @@ record NodeRestores(
         return new RestoreServiceApi(new TopicRestore(context), cluster, new AccessChanges(parts.session()::submit));
     }
 
-    private void restore(SchemasBackup saved) {
+    private void restore(SchemasBackup saved, int jumpCount) {
         try {
-            RegistryCodec.partsOf(saved.content()).forEach(part -> schemas.change(part::decide));
+            if (saved.content().hasRemaining()) {
+                RegistryCodec.partsOf(saved.content()).forEach(part -> schemas.change(part::decide));
+            }
+            if (jumpCount > 0) {
+                schemas.change(SchemaIdJump.after(RegistryCodec.imageOf(saved.content()), jumpCount)::decide);
+            }
         } catch (RegistryException | IOException refused) {
             throw new RestoreException(
                     ErrorCode.RESTORE_FAILED, "the schemas are not restored: " + refused.getMessage());

@@ -409,7 +409,8 @@ public final class TieredBroker implements Clock {
                             -1),
                     ReplicaSpec.Joining.NONE,
                     false,
-                    RemoteSpec.of(TierConfig.of(topic.configs()), pointer()));
+                    RemoteSpec.of(TierConfig.of(topic.configs()), pointer()),
+                    topic.growth().gapsOf(0));
             registry.find(ORDERS).orElseGet(() -> await(host.open(spec))).configure(spec);
         });
     }

@@ -76,7 +76,8 @@ final class Configurations {
                 topic.internal(),
                 RemoteSpec.of(
                         defaults.tier().with(settings),
-                        image.remote().log(new PartitionId(topic.id(), partition.partition()))));
+                        image.remote().log(new PartitionId(topic.id(), partition.partition()))),
+                topic.growth().gapsOf(partition.partition()));
     }
 
     private static Optional<WriteBan> ban(TopicImage topic, Optional<TopicLink> link) {

@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
  * @param content all its records, in a form that only the registry reads
  */
 public record SchemasBackup(int schemaCount, ByteBuffer content) {
+    public static final SchemasBackup EMPTY = new SchemasBackup(0, ByteBuffer.allocate(0));
+
     public byte[] encode() {
         byte[] bytes = new byte[content.remaining()];
         content.duplicate().get(bytes);

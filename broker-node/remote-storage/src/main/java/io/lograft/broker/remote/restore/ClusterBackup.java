@@ -9,12 +9,14 @@ import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
+import io.lograft.model.PartitionId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -112,5 +114,10 @@ record ClusterBackup(
     /** When the newest offsets were saved; 0 if there are none. */
     long offsetsMs() {
         return Math.max(point.timeMs(), Math.max(groups.timeMs(), queues.timeMs()));
+    }
+
+    /** How far each partition is known to have come. For one without uploads, that may be far beyond its restored end. */
+    ToLongFunction<PartitionId> reachedOffsets() {
+        return id -> image().remote().log(id).extent().endOffset();
     }
 }

@@ -45,7 +45,8 @@ public final class ClusterRestore {
 
     /** Adds the schemas of a backup to the registry. It may be repeated, and fails with a {@link RestoreException}. */
     public interface Schemas {
-        CompletableFuture<Void> put(SchemasBackup backup);
+        /** The ids then jump so many times, which is 0 before metadata version 7. */
+        CompletableFuture<Void> put(SchemasBackup backup, int jumpCount);
     }
 
     private final RestoreContext context;
@@ -244,7 +245,11 @@ public final class ClusterRestore {
             CompletableFuture<Void> done = switch (step) {
                 case Step.Decide(MetadataCommand command) ->
                     context.accepted(context.quorum().apply(command));
-                case Step.RestoreSchemas(SchemasBackup saved) -> schemas.put(saved);
+                case Step.ClaimNumber(String source) ->
+                    new RestoreNumbers(context.bucket())
+                            .claim(image().clusterId(), source)
+                            .thenAccept(steps::claimed);
+                case Step.RestoreSchemas(SchemasBackup saved, int jumpCount) -> schemas.put(saved, jumpCount);
                 case Step.GrantAccess(List<AccessEntry> entries) -> context.accepted(access.put(entries));
                 case Step.CopyManifests(List<StoredLog> logs) ->
                     Turns.each(logs, BucketReader.WIDTH, copies::of)

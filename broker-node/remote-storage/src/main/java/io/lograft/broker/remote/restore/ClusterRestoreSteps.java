@@ -10,6 +10,7 @@ import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.control.OffsetJumps;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.control.TopicRules;
 import io.lograft.metadata.image.ClusterImage;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  * at the coordinators. So a new instance, on any broker, skips what is done and continues. Pure.
  *
  * <pre>
- * schemas ─▶ begin ─▶ settings ─▶ users and ACLs ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
+ * number ─▶ schemas ─▶ begin ─▶ settings ─▶ users and ACLs ─▶ (copy manifests ─▶ adopt them)… ─▶ topics ─▶ offsets ─▶ finish
  * </pre>
  */
 final class ClusterRestoreSteps {
@@ -41,7 +43,10 @@ final class ClusterRestoreSteps {
     sealed interface Step {
         record Decide(MetadataCommand command) implements Step {}
 
-        record RestoreSchemas(SchemasBackup schemas) implements Step {}
+        /** Answered with {@link ClusterRestoreSteps#claimed}. */
+        record ClaimNumber(String source) implements Step {}
+
+        record RestoreSchemas(SchemasBackup schemas, int jumpCount) implements Step {}
 
         record GrantAccess(List<AccessEntry> entries) implements Step {}
 
@@ -58,9 +63,11 @@ final class ClusterRestoreSteps {
     record Offsets(String name, boolean isQueue, List<SavedOffset> offsets) {}
 
     private enum Phase {
+        NUMBER,
         BEGIN,
         SETTINGS,
         MANIFESTS,
+        STARTS,
         TOPICS,
         OFFSETS,
         FINISH,
@@ -74,7 +81,10 @@ final class ClusterRestoreSteps {
     private final LongSupplier random;
     private final Deque<Step> due = new ArrayDeque<>();
     private final List<String> notes = new ArrayList<>();
-    private Phase phase = Phase.BEGIN;
+    private Phase phase = Phase.NUMBER;
+
+    /** See {@link RestoreNumbers}. It stays 0 in a cluster whose offsets and ids cannot jump. */
+    private int jumpCount;
 
     /** {@code finished} gives the record that ends the restore. */
     ClusterRestoreSteps(
@@ -99,10 +109,16 @@ final class ClusterRestoreSteps {
         }
         while (due.isEmpty()) {
             phase = switch (phase) {
+                case NUMBER -> {
+                    if (OffsetJumps.arePossibleIn(image)) {
+                        due.add(new Step.ClaimNumber(backup.image().clusterId()));
+                    }
+                    yield Phase.BEGIN;
+                }
                 case BEGIN -> {
                     // They come first, so an id that has another schema here refuses the restore before it has begun.
                     if (image.remote().origin().isEmpty()) {
-                        backup.schemas().ifPresent(schemas -> due.add(new Step.RestoreSchemas(schemas)));
+                        due.add(new Step.RestoreSchemas(backup.schemas().orElse(SchemasBackup.EMPTY), jumpCount));
                     }
                     take(new RestoreStep.Begin(backup.image().clusterId(), nextProducerId));
                     yield Phase.SETTINGS;
@@ -113,6 +129,10 @@ final class ClusterRestoreSteps {
                 }
                 case MANIFESTS -> {
                     copyManifests(image);
+                    yield Phase.STARTS;
+                }
+                case STARTS -> {
+                    adoptStarts(image);
                     yield Phase.TOPICS;
                 }
                 case TOPICS -> {
@@ -134,6 +154,10 @@ final class ClusterRestoreSteps {
             };
         }
         return due.removeFirst();
+    }
+
+    void claimed(int jumps) {
+        jumpCount = jumps;
     }
 
     private void take(RestoreStep step) {
@@ -178,20 +202,27 @@ final class ClusterRestoreSteps {
         adoption(pointers).reversed().forEach(due::addFirst);
     }
 
-    private void createTopics(ClusterImage image) {
-        // A partition whose records have expired while the store was down has a start, but no manifest.
+    /** A partition whose records have expired while the store was down has a start, but no manifest. */
+    private void adoptStarts(ClusterImage image) {
         due.addAll(adoption(backup.image().remote().logs().stream()
                 .filter(pointer -> !pointer.hasManifest() && pointer.extent().endOffset() > 0)
                 .filter(pointer -> lacksPointer(image, pointer.id()))
                 .toList()));
+    }
+
+    private void createTopics(ClusterImage image) {
         due.addAll(inParts(missing(image, plan.deletedTopics()), part -> new RestoreStep.Adopt(List.of(), part)));
         missing(image, plan.topics()).forEach(topic -> take(new RestoreStep.Create(topic, random.getAsLong())));
     }
 
-    private static List<DeletedTopicRecord> missing(ClusterImage image, List<RestorePlan.PlannedTopic> topics) {
+    /** A deleted topic jumps too, because the source may have restored it since the backup. */
+    private List<DeletedTopicRecord> missing(ClusterImage image, List<RestorePlan.PlannedTopic> topics) {
+        ToLongFunction<PartitionId> reached = backup.reachedOffsets();
         return topics.stream()
                 .filter(topic -> RestoreRules.isNew(image, topic.id()))
-                .map(RestorePlan.PlannedTopic::shape)
+                .map(topic -> jumpCount == 0
+                        ? topic.shape()
+                        : OffsetJumps.afterUploads(image, topic.shape(), reached, jumpCount))
                 .toList();
     }
 
@@ -209,7 +240,7 @@ final class ClusterRestoreSteps {
     /** What an earlier run has adopted counts, as a source that still runs may have uploaded more since. */
     OffsetPlan offsetPlan(ClusterImage image) {
         SortedMap<PartitionId, RemoteExtent> extents = plan.extents();
-        if (phase != Phase.BEGIN) {
+        if (phase != Phase.NUMBER) {
             extents.keySet().removeIf(id -> image.partition(id).isEmpty());
             extents.replaceAll((id, planned) -> image.remote().log(id).extent());
         }

@@ -97,10 +97,8 @@ public final class TakenOverKeys {
     }
 
     private CompletableFuture<List<Void>> sweepCluster(String clusterId) {
-        return context.bucket()
-                .store()
-                .listAll(BackupKeys.ofCluster(clusterId))
-                .thenCompose(backups -> delete(backups.stream().map(ObjectStore.Listed::key)))
+        return deleteBelow(BackupKeys.ofCluster(clusterId))
+                .thenCompose(done -> deleteBelow(RestoreNumbers.prefix(clusterId)))
                 .thenCompose(done -> context.bucket().eachPartition(clusterId, this::sweepPartition));
     }
 
@@ -145,5 +143,12 @@ public final class TakenOverKeys {
         List<List<String>> parts =
                 keys.gather(Gatherers.windowFixed(ObjectStore.KEYS_MAX)).toList();
         return Turns.each(parts, 1, context.bucket().store()::delete).thenApply(all -> null);
+    }
+
+    private CompletableFuture<Void> deleteBelow(String prefix) {
+        return context.bucket()
+                .store()
+                .listAll(prefix)
+                .thenCompose(keys -> delete(keys.stream().map(ObjectStore.Listed::key)));
     }
 }

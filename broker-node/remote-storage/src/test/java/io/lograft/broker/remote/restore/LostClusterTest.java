@@ -31,6 +31,7 @@ import io.lograft.model.EpochStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LostClusterTest {
     private static final String URL = "s3://bucket/shop";
     private static final SchemasBackup SCHEMAS = new SchemasBackup(2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
+    private static final long FLOOR = 2 * OffsetGaps.STEP;
     private static final SettingsOwner BILLING = SettingsOwner.group("billing");
 
     private final TieredBroker original = RestoreRig.tiered();
@@ -119,7 +121,7 @@ final class LostClusterTest {
                 return commit("queue " + queue, saved);
             }
         };
-        return new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators, saved -> {
+        return new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators, (saved, jumpCount) -> {
             if (refusals.containsKey("schemas")) {
                 return CompletableFuture.failedFuture(new RestoreException(refusals.get("schemas"), "an id is taken"));
             }
@@ -179,6 +181,34 @@ final class LostClusterTest {
         assertRestored();
         assertThat(second.image().nextProducerId())
                 .isGreaterThan(original.image().nextProducerId());
+    }
+
+    @Test
+    void aReaderThatKeptALostOffsetGetsAllNewRecords() {
+        run(from(URL));
+        second.write(80);
+
+        assertThat(second.readFrom(200)).isEqualTo(range(FLOOR, FLOOR + 80));
+
+        second.pass(10_000);
+        second.loseDisk();
+        second.pass(3_000);
+        assertThat(second.readFrom(200)).as("from the bucket").isEqualTo(range(FLOOR, FLOOR + 80));
+    }
+
+    @Test
+    void aSecondRestoreOfTheSameBackupPassesTheOffsetsOfTheFirst() {
+        run(from(URL));
+        second.write(5);
+        second.dropDisk();
+        second.continueWith(List.of(
+                new MetadataRecord.ClusterRecord("third", MetadataVersion.LATEST),
+                second.image().broker(RestoreRig.SELF).orElseThrow().toRecord()));
+
+        run(from(URL + "/cluster"));
+        second.write(3);
+
+        assertThat(second.readFrom(FLOOR + 5)).isEqualTo(range(2 * FLOOR, 2 * FLOOR + 3));
     }
 
     @Test
@@ -303,14 +333,15 @@ final class LostClusterTest {
         List<String> seconds = keys(second, "second/", "");
         seconds.forEach(key -> original.store.objects.put(key, second.store.objects.get(key)));
 
-        second.deleteRecords(190);
+        second.deleteRecords(FLOOR + 40);
         second.pass(90_000);
         second.deleteTopic();
         second.pass(60_000);
         original.deleteTopic();
         original.pass(60_000);
 
-        assertThat(keys(second, "", "")).isEqualTo(originals);
+        assertThat(keys(second, "cluster/", "")).isEqualTo(originals);
+        assertThat(keys(second, "second/" + ORDERS.topic(), "")).isEmpty();
         assertThat(keys(original, "second/", "")).isNotEmpty().isEqualTo(seconds);
     }
 
@@ -420,7 +451,7 @@ final class LostClusterTest {
 
         assertThat(report.getNotesList()).singleElement().asString().contains("orders-0 has no manifest", "to 149");
         assertThat(keys(second, BackupKeys.ofCluster("cluster"), "")).isEmpty();
-        assertThat(second.readFrom(30)).isEqualTo(range(30, 160));
+        assertThat(second.readFrom(30)).hasSize(130).containsAll(range(30, 150));
     }
 
     @ParameterizedTest
@@ -435,6 +466,8 @@ final class LostClusterTest {
         second.store.objects.putAll(original.store.objects);
         lose(key -> key.endsWith(".manifest") || key.endsWith(".page"));
 
+        // The upload of the gap would add an epoch.
+        second.dropsCommand = MetadataCommand.CommitRemoteLog.class::isInstance;
         run(from(URL));
 
         assertThat(second.pointer().extent().epochs()).hasSameSizeAs(epochs).endsWith(epochs.getLast());

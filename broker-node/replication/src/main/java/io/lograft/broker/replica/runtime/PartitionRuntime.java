@@ -20,6 +20,7 @@ import io.lograft.broker.validation.WriteBan;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
@@ -177,6 +178,11 @@ public final class PartitionRuntime {
     /** The replica's side of remote storage. Any thread. */
     public RemotePart remote() {
         return remote;
+    }
+
+    /** The offsets that the partition has skipped, which do not count as records. Any thread. */
+    public OffsetGaps gaps() {
+        return remote.gaps();
     }
 
     /** The upkeep of the replica's files. Any thread. */

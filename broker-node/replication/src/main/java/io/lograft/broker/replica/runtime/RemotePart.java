@@ -14,6 +14,9 @@ import io.lograft.broker.replica.PartitionReplica;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
+import io.lograft.record.BatchHeader;
+import io.lograft.record.BatchRewriter;
 import io.lograft.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A replica's side of remote storage. It shows the log to the uploader, keeps a deletion of records waiting until the
  * quorum has committed it, and keeps a replica from leading while its log lacks uploaded records or
- * their outcomes.
+ * their outcomes, or ends below the floor of its {@link OffsetGaps}.
  *
  * <p>Owned by: partition loop, but for the public methods, which any thread may call.
  */
@@ -50,6 +53,7 @@ public final class RemotePart {
     private final FlushDriver flushes;
     private final List<WaitingDeletion> deletions = new ArrayList<>(0);
     private volatile RemoteSpec spec = RemoteSpec.NONE;
+    private volatile OffsetGaps gaps = OffsetGaps.NONE;
     private CleanupConfig cleanup;
     private boolean isStopped;
 
@@ -74,6 +78,7 @@ public final class RemotePart {
     /** Returns the configuration for the replica: one without a leader, if it is to lead and may not yet. */
     PartitionConfiguration configure(ReplicaSpec newer) {
         spec = newer.remote();
+        gaps = newer.gaps();
         cleanup = newer.log().cleanup();
         partition.log().remoteChanged(spec.readable());
         PartitionConfiguration wanted = newer.configuration();
@@ -86,11 +91,13 @@ public final class RemotePart {
         }
         if (!awaits(wanted.leaderEpoch())) {
             heldSinceMs = partition.loop().clock().nowMs();
-            LOG.warn(
-                    "{}: the log lacks {} that remote storage has up to offset {}; it catches up before it leads",
-                    partition.name(),
-                    lacksUploads() ? "records" : "outcomes of transactions",
-                    spec.span().endOffset());
+            if (!hasUploadsFor(wanted.leaderEpoch())) {
+                LOG.warn(
+                        "{}: the log lacks {} that remote storage has up to offset {}; it catches up before it leads",
+                        partition.name(),
+                        lacksUploads() ? "records" : "outcomes of transactions",
+                        spec.span().endOffset());
+            }
         }
         held = wanted;
         return wanted.withoutLeader();
@@ -101,6 +108,14 @@ public final class RemotePart {
     }
 
     private boolean isReadyFor(int leaderEpoch) {
+        return hasUploadsFor(leaderEpoch) && !isGapDue();
+    }
+
+    private boolean isGapDue() {
+        return !lacksUploads() && partition.log().logEndOffset() < gaps.floor();
+    }
+
+    private boolean hasUploadsFor(int leaderEpoch) {
         return !lacksUploads()
                 && (outcomesEpoch == leaderEpoch || openBelowRemoteEnd().isEmpty());
     }
@@ -132,7 +147,9 @@ public final class RemotePart {
     void tick() {
         long nowMs = partition.loop().clock().nowMs();
         boolean isOverdue = !spec.isBackup() && nowMs - heldSinceMs >= PRODUCERS_WAIT_MS;
-        if (held != null && (isOverdue || !spec.span().hasRecords())) {
+        if (held != null && isGapDue()) {
+            skipGap(held.leaderEpoch());
+        } else if (held != null && (isOverdue || !spec.span().hasRecords())) {
             leadWithoutStore(held.leaderEpoch());
         }
         if (!deletions.isEmpty()) {
@@ -234,6 +251,10 @@ public final class RemotePart {
         return spec;
     }
 
+    OffsetGaps gaps() {
+        return gaps;
+    }
+
     // ---- for the uploader
 
     /** The log as it is now; empty unless the replica leads in this epoch. */
@@ -296,7 +317,32 @@ public final class RemotePart {
     }
 
     private CompletableFuture<Boolean> end(int leaderEpoch, List<TransactionMarker> markers) {
-        return change(leaderEpoch, () -> appendMarkers(leaderEpoch, markers), this::flush);
+        return change(leaderEpoch, () -> appendGap(leaderEpoch) && appendMarkers(leaderEpoch, markers), this::flush);
+    }
+
+    /** After a failure, the next tick tries again. */
+    private void skipGap(int leaderEpoch) {
+        var unused = change(leaderEpoch, () -> appendGap(leaderEpoch), this::flush);
+    }
+
+    private boolean appendGap(int leaderEpoch) throws IOException {
+        PartitionLog log = partition.log();
+        while (isGapDue()) {
+            long first = log.logEndOffset();
+            long last = Math.min(gaps.floor(), first + Integer.MAX_VALUE) - 1;
+            ByteBuffer filler = BatchRewriter.filler(first, last, leaderEpoch);
+            log.appendWithItsTimes(
+                    filler,
+                    BatchHeader.read(filler, 0),
+                    leaderEpoch,
+                    partition.loop().clock().wallMs());
+            LOG.info(
+                    "{}: skipping the offsets {} to {}, which lost records may have had",
+                    partition.name(),
+                    first,
+                    last);
+        }
+        return true;
     }
 
     private boolean appendMarkers(int leaderEpoch, List<TransactionMarker> markers) throws IOException {
@@ -377,6 +423,8 @@ public final class RemotePart {
             PartitionConfiguration released = held;
             held = null;
             partition.on(new ReplicaEvent.MetadataChanged(released));
+        } else if (isGapDue()) {
+            skipGap(leaderEpoch);
         }
     }
 }

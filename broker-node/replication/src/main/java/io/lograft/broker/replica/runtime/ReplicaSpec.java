@@ -4,6 +4,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.validation.ProduceRules;
 import io.lograft.model.BrokerId;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.Set;
@@ -23,7 +24,8 @@ public record ReplicaSpec(
         PartitionConfiguration configuration,
         Joining joining,
         boolean isInternal,
-        RemoteSpec remote) {
+        RemoteSpec remote,
+        OffsetGaps gaps) {
 
     /** Without remote storage. */
     public ReplicaSpec(
@@ -34,7 +36,7 @@ public record ReplicaSpec(
             PartitionConfiguration configuration,
             Joining joining,
             boolean isInternal) {
-        this(id, name, log, produce, configuration, joining, isInternal, RemoteSpec.NONE);
+        this(id, name, log, produce, configuration, joining, isInternal, RemoteSpec.NONE, OffsetGaps.NONE);
     }
 
     /** Where no replica joins at a limited rate. */

@@ -23,7 +23,7 @@ public record LostSchemas(RegistryImage remembered) {
     }
 
     private Optional<String> firstContext(RegistryImage image) {
-        return remembered.contexts().stream()
+        return remembered.idOwners().stream()
                 .filter(context -> remembered.highestId(context) > image.highestId(context))
                 .findFirst();
     }

@@ -79,7 +79,7 @@ public record Registration(SubjectName subject, SchemaDefinition asked, int id, 
     }
 
     private SchemaId nextId(RegistryImage image) {
-        int highest = image.highestId(subject.context());
+        int highest = Math.max(image.highestId(subject.context()), image.highestId(RegistryImage.ALL_CONTEXTS));
         if (highest == Integer.MAX_VALUE) {
             throw RegistryFault.NOT_PERMITTED.because(
                     subject.wholeContext().title() + " has used its last id; register in another context");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,6 +19,9 @@ import org.pcollections.TreePMap;
 /** The registry's state: what the records of {@code __schemas} add up to, with indexes. Immutable. */
 public final class RegistryImage {
     public static final RegistryImage EMPTY = new RegistryImage();
+
+    /** Stands in the place of a context for the ids that a {@link SchemaIdJump} has skipped. */
+    static final String ALL_CONTEXTS = "*";
 
     /** What an entry counts beside its texts, for its objects and its places in the indexes. */
     private static final int ENTRY_BYTES = 400;
@@ -214,10 +218,16 @@ public final class RegistryImage {
         return highestIds.getOrDefault(context, 0);
     }
 
+    /** The names that have a {@link #highestId}, ascending. {@link #ALL_CONTEXTS} may be among them. */
+    Set<String> idOwners() {
+        return highestIds.keySet();
+    }
+
     /** The default context, and those that have had a schema. */
     public SortedSet<String> contexts() {
         SortedSet<String> contexts = new TreeSet<>(highestIds.keySet());
         contexts.add(SubjectName.DEFAULT_CONTEXT);
+        contexts.remove(ALL_CONTEXTS);
         return contexts;
     }
 

@@ -150,6 +150,13 @@ public final class RegistryCodec {
         return snapshot.build().toByteArray();
     }
 
+    /** The registry that a backup holds. */
+    public static RegistryImage imageOf(ByteBuffer snapshot) throws InvalidProtocolBufferException {
+        return RegistryImage.EMPTY.apply(SchemaLogSnapshot.parseFrom(snapshot).getEntriesList().stream()
+                .map(RegistryCodec::decode)
+                .toList());
+    }
+
     /** The content of a backup, in parts that each fit into a batch. */
     public static List<RegistryMerge> partsOf(ByteBuffer snapshot) throws InvalidProtocolBufferException {
         List<RegistryMerge> parts = new ArrayList<>();

@@ -70,7 +70,7 @@ final class BrokerRestores {
                 context,
                 Optional.of(URL),
                 new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
-                schemas -> CompletableFuture.failedFuture(new AssertionError("this run saves no schemas")));
+                (schemas, jumpCount) -> CompletableFuture.completedFuture(null));
         TakenOverKeys takenOver = new TakenOverKeys(
                 context, process.brokerId(), run.remoteSettings().topicDeleteDelayMs());
         loop.scheduleEvery(LOOK_MS, takenOver::sweepIfDue);

@@ -41,6 +41,10 @@ final class Ledger {
     private static final class History {
         final List<Write> writes = new ArrayList<>();
         final List<Cut> cuts = new ArrayList<>();
+
+        /** The record that each offset was handed out for, in any cluster. */
+        final Map<Long, Write> owners = new HashMap<>();
+
         int leaderEpoch;
         long uploadedEnd;
         long compactedBelow;
@@ -85,6 +89,10 @@ final class Ledger {
         if (write.offset < 0) {
             write.offset = offset;
             write.leaderEpoch = leaderEpoch;
+            Write former = history(write.partition.id()).owners.put(offset, write);
+            if (former != null) {
+                run.fail(Invariant.R4, write + " has the offset of " + former);
+            }
         } else if (write.offset != offset) {
             run.fail(Invariant.R7, write + " is also at " + offset);
         }
@@ -127,6 +135,10 @@ final class Ledger {
                 int epoch = now.partition(partition).orElseThrow().leaderEpoch();
                 if (isBack) {
                     requireUploads(partition, end);
+                    if (!now.remote().isBeingRestored()) {
+                        // The restore of a deleted topic leaves no gap.
+                        history(partition).owners.keySet().removeIf(offset -> offset >= end);
+                    }
                     cut(partition, new Cut(epoch, withoutRevived(partition, extent)));
                 } else if (end > history(partition).uploadedEnd) {
                     run.tally().count(Tally.Event.UPLOAD_COMMITTED);

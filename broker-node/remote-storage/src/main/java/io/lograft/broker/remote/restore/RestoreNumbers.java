@@ -1,0 +1,46 @@
+package io.lograft.broker.remote.restore;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/**
+ * Numbers the restores in a bucket, by a key {@code CLUSTER/restored/NUMBER} for each. A backup may be restored twice, and
+ * does not know what the first restored cluster has handed out. So a restore jumps once for each restore since its source's.
+ */
+record RestoreNumbers(BucketReader bucket) {
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,6}");
+
+    static String prefix(String clusterId) {
+        return clusterId + "/restored/";
+    }
+
+    /** Numbers the restore of this cluster, unless an earlier attempt has. Answers with the count of its jumps. */
+    CompletableFuture<Integer> claim(String clusterId, String sourceId) {
+        return numberOf(clusterId)
+                .thenCompose(own -> own > 0 ? CompletableFuture.completedFuture(own) : takeNext(clusterId))
+                .thenCompose(own -> numberOf(sourceId).thenApply(source -> Math.max(1, own - source)));
+    }
+
+    private CompletableFuture<Integer> takeNext(String clusterId) {
+        return bucket.directories()
+                .thenCompose(clusters -> Turns.each(clusters, BucketReader.WIDTH, this::numberOf))
+                .thenApply(taken -> 1 + taken.stream().reduce(0, Math::max))
+                .thenCompose(next -> bucket.store()
+                        .put(prefix(clusterId) + next, List.of(ByteBuffer.allocate(1)))
+                        .thenApply(stored -> next));
+    }
+
+    /** 0 for a cluster that was not restored. */
+    private CompletableFuture<Integer> numberOf(String clusterId) {
+        String prefix = prefix(clusterId);
+        return bucket.store()
+                .list(prefix, "")
+                .thenApply(keys -> keys.stream()
+                        .map(listed -> listed.key().substring(prefix.length()))
+                        .filter(NUMBER.asMatchPredicate())
+                        .map(Integer::valueOf)
+                        .reduce(0, Math::max));
+    }
+}

@@ -1,0 +1,70 @@
+package io.lograft.model;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The offsets that a partition has skipped. After a restore or a failover, clients may remember offsets whose records are
+ * lost. So the partition continues far above them, and empty batches stand for the offsets between.
+ *
+ * @param bounds the first offset of each gap, followed by the offset after it; ascending
+ */
+public record OffsetGaps(List<Long> bounds) {
+    public static final OffsetGaps NONE = new OffsetGaps(List.of());
+
+    /** A jump skips at least so many offsets, and ends at a multiple of this. One empty batch can span twice as many. */
+    public static final long STEP = 1_000_000_000;
+
+    /** The gaps of the largest topic must fit into one command. Only counts of records need the older ones. */
+    private static final int GAPS_MAX = 3;
+
+    public OffsetGaps {
+        bounds = List.copyOf(bounds);
+        if (bounds.size() % 2 != 0) {
+            throw new IllegalArgumentException("the last gap has no end: " + bounds);
+        }
+    }
+
+    /** No new record gets an offset below this one. */
+    public long floor() {
+        return bounds.isEmpty() ? 0 : bounds.get(bounds.size() - 1);
+    }
+
+    /**
+     * The gaps of a partition that has lost its records from an offset on.
+     *
+     * @param reachedOffset the highest offset that the lost log is known to have reached, or 0
+     * @param jumpCount 1, plus one for each other cluster that may have continued the same log
+     */
+    public OffsetGaps after(long lostFrom, long reachedOffset, int jumpCount) {
+        List<Long> next = new ArrayList<>(bounds);
+        next.removeIf(bound -> bound >= lostFrom);
+        if (next.size() % 2 == 0) {
+            next.add(lostFrom);
+        }
+        long reached = Math.max(Math.max(lostFrom, reachedOffset), floor());
+        next.add((reached / STEP + 2L * jumpCount) * STEP);
+        return new OffsetGaps(next.subList(Math.max(0, next.size() - 2 * GAPS_MAX), next.size()));
+    }
+
+    /** How many offsets from the first to below the second lie in no gap. Never negative. */
+    public long countBetween(long fromOffset, long endOffset) {
+        long count = Math.max(0, endOffset - fromOffset);
+        for (int i = 0; i < bounds.size(); i += 2) {
+            count -= Math.max(0, Math.min(endOffset, bounds.get(i + 1)) - Math.max(fromOffset, bounds.get(i)));
+        }
+        return count;
+    }
+
+    /** The offset that lies so many offsets before another one, not counting the gaps. It may be negative. */
+    public long before(long endOffset, long count) {
+        long offset = endOffset - count;
+        for (int i = bounds.size() - 2; i >= 0; i -= 2) {
+            long gapEnd = Math.min(endOffset, bounds.get(i + 1));
+            if (offset < gapEnd) {
+                offset -= Math.max(0, gapEnd - bounds.get(i));
+            }
+        }
+        return offset;
+    }
+}

@@ -1,0 +1,64 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.TopicGrowth;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Gives {@link OffsetGaps} to a topic that has lost its newest records. Before metadata version 7 it gets none. Pure. */
+public final class OffsetJumps {
+    private OffsetJumps() {}
+
+    public static boolean arePossibleIn(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH;
+    }
+
+    /** A topic that comes back with the uploads that these metadata point to. See {@link OffsetGaps#after}. */
+    public static MetadataRecord.DeletedTopicRecord afterUploads(
+            ClusterImage image,
+            MetadataRecord.DeletedTopicRecord shape,
+            ToLongFunction<PartitionId> reachedOffsets,
+            int jumpCount) {
+        if (!arePossibleIn(image)) {
+            return shape;
+        }
+        MetadataRecord.TopicRecord topic = shape.topic();
+        TopicGrowth growth = topic.growth().withGaps(shape.partitionCount(), partition -> {
+            PartitionId id = new PartitionId(topic.id(), partition);
+            long end = image.remote().log(id).extent().endOffset();
+            return topic.growth().gapsOf(partition).after(end, reachedOffsets.applyAsLong(id), jumpCount);
+        });
+        return shape.with(topic.with(topic.configs(), growth));
+    }
+
+    /**
+     * The records that let a running topic jump from the ends of its partitions. Each leader begins a new epoch, and skips
+     * its gap before that. So they must come before the record that makes the topic writable.
+     */
+    static List<MetadataRecord> afterEnds(ClusterImage image, TopicImage topic, List<Long> endOffsets) {
+        if (!arePossibleIn(image)) {
+            return List.of();
+        }
+        TopicGrowth growth = topic.growth()
+                .withGaps(
+                        endOffsets.size(),
+                        partition -> topic.growth().gapsOf(partition).after(endOffsets.get(partition), 0, 1));
+        List<MetadataRecord> records =
+                new ArrayList<>(List.of(topic.withGrowth(growth).toRecord()));
+        for (PartitionImage partition : topic.partitions()) {
+            if (partition.hasLeader()) {
+                PartitionDraft draft = new PartitionDraft(topic, partition);
+                draft.start(new BrokerId(partition.leader()));
+                records.add(draft.fresh().toRecord(topic.id()));
+            }
+        }
+        return records;
+    }
+}
