@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
@@ -34,6 +35,7 @@ final class SimDisk implements Disk {
     private final Mutation mutation;
     private final String name;
     private final LongSupplier wallMs;
+    private final Random numbers;
     private FaultyFileStore files;
     private FaultyFileStore oldCopy;
     private int boots = 1;
@@ -45,6 +47,7 @@ final class SimDisk implements Disk {
         this.mutation = mutation;
         this.name = name;
         this.wallMs = wallMs;
+        this.numbers = new Random(name.hashCode());
         wipe();
     }
 
@@ -145,6 +148,7 @@ final class SimDisk implements Disk {
 
     void wipe() {
         files = new FaultyFileStore();
+        files.drawFrom(numbers);
         files.clock(wallMs);
     }
 

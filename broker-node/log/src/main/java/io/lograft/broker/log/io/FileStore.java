@@ -2,6 +2,7 @@ package io.lograft.broker.log.io;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,6 +48,11 @@ public interface FileStore {
      */
     default Object identity(String path) throws IOException {
         return new Object();
+    }
+
+    /** A number that nobody can guess, to name a new file. A simulated store draws the same ones in each run. */
+    default long drawNumber() {
+        return new SecureRandom().nextLong();
     }
 
     /** Names (not paths) in a directory, sorted. */

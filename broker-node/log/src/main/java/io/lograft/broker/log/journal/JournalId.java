@@ -2,7 +2,6 @@ package io.lograft.broker.log.journal;
 
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Names a journal and its file. Each start of a broker draws a new one. Every block repeats it, and clients cannot know
@@ -10,11 +9,6 @@ import java.util.UUID;
  */
 public record JournalId(long value) {
     private static final String SUFFIX = ".journal";
-
-    static JournalId random() {
-        UUID drawn = UUID.randomUUID();
-        return new JournalId(drawn.getMostSignificantBits() ^ drawn.getLeastSignificantBits());
-    }
 
     /** Empty for any other file. */
     public static Optional<JournalId> ofFile(String fileName) {

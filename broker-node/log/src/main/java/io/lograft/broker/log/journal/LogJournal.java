@@ -29,7 +29,7 @@ public final class LogJournal {
     private static final int TURNS_TO_ERASE = 3;
 
     private final FileStore store;
-    private final JournalId id = JournalId.random();
+    private final JournalId id;
     private final int halfBytes;
     private final AtomicLong marks = new AtomicLong();
 
@@ -52,6 +52,7 @@ public final class LogJournal {
     LogJournal(FileStore store, int sizeBytes) {
         Check.atMost(SIZE_BYTES_MIN, sizeBytes, "the journal is too small");
         this.store = store;
+        this.id = new JournalId(store.drawNumber());
         this.halfBytes = sizeBytes / 2 / JournalBlock.PAGE_BYTES * JournalBlock.PAGE_BYTES;
         this.space = new JournalSpace(halfBytes);
     }

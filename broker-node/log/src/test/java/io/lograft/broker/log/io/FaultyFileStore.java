@@ -159,6 +159,7 @@ public final class FaultyFileStore implements FileStore {
 
     private static final Contents DIRECTORY = new Contents();
     private LongSupplier clock = System::currentTimeMillis;
+    private Random numbers = new Random(0);
 
     private NavigableMap<String, Contents> names = new TreeMap<>();
     private NavigableMap<String, Contents> durableNames = new TreeMap<>();
@@ -311,6 +312,7 @@ public final class FaultyFileStore implements FileStore {
         });
         copy.durableNames = new TreeMap<>(copy.names);
         copy.clock = clock;
+        copy.numbers = numbers;
         return copy;
     }
 
@@ -407,6 +409,16 @@ public final class FaultyFileStore implements FileStore {
     @Override
     public synchronized long lastModifiedMs(String path) throws IOException {
         return file(path).modifiedMs;
+    }
+
+    /** For stores whose files must not get the same names. */
+    public synchronized void drawFrom(Random source) {
+        numbers = source;
+    }
+
+    @Override
+    public synchronized long drawNumber() {
+        return numbers.nextLong();
     }
 
     @Override

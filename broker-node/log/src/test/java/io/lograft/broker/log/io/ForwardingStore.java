@@ -20,6 +20,11 @@ public abstract class ForwardingStore implements FileStore {
     }
 
     @Override
+    public long drawNumber() {
+        return files.drawNumber();
+    }
+
+    @Override
     public boolean exists(String path) throws IOException {
         return files.exists(path);
     }
