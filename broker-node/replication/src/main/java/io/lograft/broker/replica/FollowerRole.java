@@ -376,6 +376,8 @@ final class FollowerRole {
 
     /** The greatest high watermark heard, up to the log end; what is below is the same here and at the leader. */
     private void settleHighWatermark(List<ReplicaEffect> effects) {
+        // A truncation ends below its offset if compaction has merged the batches around that.
+        highWatermark.lowerTo(log.logEndOffset());
         if (state == State.ACTIVE) {
             highWatermark.advanceTo(Math.min(heardHighWatermark, log.logEndOffset()));
         }

@@ -1,5 +1,6 @@
 package io.lograft.broker.replica;
 
+import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import java.util.List;
 
@@ -128,7 +129,8 @@ final class LeaderRole {
                         new LogLineage(event.epochs(), event.logStartOffset(), event.logEndOffset()),
                         configuration.mayLackUncleanly(event.follower()));
         long gone = log.tombstonesGoneBelow();
-        if (agreement.offset() < gone && event.refilledBelow() < gone) {
+        long completeBelow = hasAllCommitted(event.follower(), agreement.offset()) ? gone : event.refilledBelow();
+        if (agreement.offset() < gone && completeBelow < gone) {
             agreement = new LogLineage.Agreement(log.logStartOffset(), true);
         }
         if (!agreement.startOver()) {
@@ -138,7 +140,7 @@ final class LeaderRole {
         follower.follow(event, agreement.offset());
         // A follower that starts over gets no record whose tombstone an earlier compaction has applied.
         follower.needsTombstonesFrom(
-                agreement.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, event.refilledBelow()));
+                agreement.startOver() ? Math.max(gone, log.compactedBelow()) : Math.min(gone, completeBelow));
         follower.beganWithGoneBelow(gone);
         effects.add(new ReplicaEffect.SendFollowing(
                 event.follower(),
@@ -149,6 +151,19 @@ final class LeaderRole {
                 agreement.startOver(),
                 highWatermark.offset(),
                 gone));
+    }
+
+    /**
+     * Such a follower has missed no tombstone. It can still end below those that are gone here, if an unclean election has
+     * given up their offsets.
+     */
+    private boolean hasAllCommitted(BrokerId follower, long endOffset) {
+        return endOffset > log.logStartOffset()
+                && endOffset >= highWatermark.offset()
+                && configuration
+                        .member(follower)
+                        .filter(member -> member.inSync() || member.eligible())
+                        .isPresent();
     }
 
     void acked(ReplicaEvent.FollowerAcked event, long nowMs, List<ReplicaEffect> effects) {

@@ -181,4 +181,26 @@ final class TombstonesGoneTest {
         assertThat(f.seen(ReplicaEffect.SendFollow.class).getLast().refilledBelow())
                 .isZero();
     }
+
+    @Test
+    void anInSyncFollowerKeepsItsLogIfTheTombstonesWereAtOffsetsThatWereGivenUp() {
+        ReplicaFixture f = leading(log(15));
+        f.follow(3, 1, 10, HISTORY, 0);
+
+        assertThat(f.only(ReplicaEffect.SendFollowing.class).startOver()).isFalse();
+        assertThat(f.seen(ReplicaEffect.RefuseFollow.class)).isEmpty();
+    }
+
+    @Test
+    void aTruncationWithinAMergedBatchTakesTheHighWatermarkToItsStart() {
+        SimLog log = log(0);
+        log.append(SimBatch.fromClient(-1, -1, -1, 5, "merged"), 1);
+        ReplicaFixture f = new ReplicaFixture(log, 15);
+        f.metadata(ReplicaFixture.withLastUnclean(f.configuration(2, 2, 2, Set.of(2), Set.of()), 2));
+        f.turn(new ReplicaEvent.LeaderStreamOpened(broker(2), StreamKind.CATCH_UP, STREAM));
+
+        f.turn(new ReplicaEvent.FollowingReceived(STREAM, 2, 1, 12, false, 12, null, 0));
+
+        assertThat(f.replica.highWatermark()).isEqualTo(10);
+    }
 }

@@ -5,6 +5,7 @@ import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.replica.ReplicaEffect;
 import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.model.PartitionId;
+import io.lograft.record.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,11 +41,20 @@ final class SimReplicaLog {
     /** Records are dropped here first: when the power goes in the middle, the disk may have them still or not. */
     void expect(ReplicaEffect.OnLog change) {
         switch (change) {
-            case ReplicaEffect.TruncateTo truncate -> content.truncateTo(truncate.offset());
+            case ReplicaEffect.TruncateTo truncate -> content.truncateTo(batchStart(truncate.offset()));
             case ReplicaEffect.StartOverAt start -> content.startOver(start.offset());
             case ReplicaEffect.AdvanceLogStart advance -> content.advanceLogStart(advance.offset());
             default -> {}
         }
+    }
+
+    /** The account has the batches as they were appended, but in the files compaction may have merged several. */
+    private long batchStart(long offset) {
+        if (offset <= log.logStartOffset() || offset >= log.logEndOffset()) {
+            return offset;
+        }
+        return Math.max(
+                log.logStartOffset(), BatchHeader.read(bytes(log, offset, 1), 0).baseOffset());
     }
 
     /** Returns the batches that the change has added. A change that the log refused has dropped nothing. */
