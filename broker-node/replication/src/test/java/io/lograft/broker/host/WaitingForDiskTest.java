@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.gateway.FakeCall;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.replica.FetchVerdict;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.ReplicaEvent;
 import io.lograft.broker.replica.RequiredAcks;
@@ -14,6 +15,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ProduceWork;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
 import io.lograft.model.FlushMode;
 import io.lograft.proto.v1.ReplicateRequest;
 import io.lograft.proto.v1.ReplicateResponse;
@@ -97,6 +99,32 @@ final class WaitingForDiskTest {
                 .map(outcome -> ((ProduceOutcome.Acknowledged) outcome).baseOffset())
                 .isSorted();
         assertThat(send(WAITING)).isTrue();
+    }
+
+    @Test
+    void aDeposedLeaderWhoseDiskHangsSendsItsClientsAway() {
+        broker.configure(DiskTroubleTest.ledBy(HostFixture.SELF, 5));
+        send(WAITING);
+        broker.held.add("log-change");
+        partition.advanceStart(1);
+        send(WAITING);
+        assertThat(outcomes).isEmpty();
+
+        broker.configure(DiskTroubleTest.ledBy(OTHER, 10));
+        broker.pass(300);
+        List<FetchVerdict> verdicts = new ArrayList<>();
+        partition.queries().judgeEnd(-1, verdicts::add);
+        send(WAITING);
+
+        assertThat(partition.view().isLeader()).isFalse();
+        assertThat(verdicts).singleElement().isInstanceOf(FetchVerdict.Refused.class);
+        assertThat(outcomes)
+                .map(outcome -> ((ProduceOutcome.Refused) outcome).code())
+                .containsExactly(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER);
+
+        broker.releaseThreads();
+        assertThat(outcomes).hasSize(3);
+        assertThat(partition.log().logEndOffset()).isEqualTo(3);
     }
 
     @Test

@@ -34,7 +34,7 @@ final class OpenRequests {
 
     void produce(ProduceWork work) {
         if (isStopped) {
-            refuse(work, ErrorCode.NOT_LEADER, partition.name() + " is no longer here");
+            turnAway(work);
             return;
         }
         batches.put(++lastId, work);
@@ -117,6 +117,19 @@ final class OpenRequests {
     void failed(String reason) {
         batches.values().forEach(work -> refuse(work, ErrorCode.OUTCOME_UNKNOWN, partition.name() + ": " + reason));
         batches.clear();
+    }
+
+    /** Answers the open batches in the replica's place. It may still append them, and its own answers reach nobody. */
+    void giveUp(String reason) {
+        batches.replaceAll((id, work) -> {
+            ProduceWork copy = work.withoutClient();
+            refuse(work, ErrorCode.OUTCOME_UNKNOWN, partition.name() + ": " + reason);
+            return copy;
+        });
+    }
+
+    void turnAway(ProduceWork work) {
+        refuse(work, ErrorCode.NOT_LEADER, partition.name() + " is no longer here");
     }
 
     /** Answers all open requests, and refuses later ones. */

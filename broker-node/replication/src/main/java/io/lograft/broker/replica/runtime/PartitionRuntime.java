@@ -197,22 +197,36 @@ public final class PartitionRuntime {
 
     /** Takes up what the metadata want now, from the next event on. Any thread. */
     public void configure(ReplicaSpec spec) {
-        context.loop().execute(() -> {
-            if (isStopped) {
-                declineToLead(spec.configuration());
-                return;
+        loop().execute(() -> {
+            if (!spec.configuration().isLeader()) {
+                context.loop().turnAwayIfStuck(this::sendClientsAway);
             }
-            peerEffects.throttle(spec.joining());
-            logEffects.forgetStall();
-            logEffects.givenUp().configure(spec.configuration());
-            log.reconfigure(spec.log());
-            retention.reconfigure(spec.log().cleanup(), spec.remote());
-            if (!spec.produce().equals(produceCheck.rules())) {
-                produceCheck = new ProduceCheck(spec.produce());
-            }
-            on(new ReplicaEvent.MetadataChanged(remote.configure(spec)));
-            remote.tick();
+            context.loop().runWithLog(() -> takeUp(spec));
         });
+    }
+
+    /** The replica cannot learn who leads while its log waits for a hung disk, but its clients must. */
+    private void sendClientsAway() {
+        view = ReadView.NOTHING;
+        requests.giveUp("its disk does not answer, and this broker no longer leads it");
+        watchers.forEach(Runnable::run);
+    }
+
+    private void takeUp(ReplicaSpec spec) {
+        if (isStopped) {
+            declineToLead(spec.configuration());
+            return;
+        }
+        peerEffects.throttle(spec.joining());
+        logEffects.forgetStall();
+        logEffects.givenUp().configure(spec.configuration());
+        log.reconfigure(spec.log());
+        retention.reconfigure(spec.log().cleanup(), spec.remote());
+        if (!spec.produce().equals(produceCheck.rules())) {
+            produceCheck = new ProduceCheck(spec.produce());
+        }
+        on(new ReplicaEvent.MetadataChanged(remote.configure(spec)));
+        remote.tick();
     }
 
     /** The controller does not know of a failed replica, and may elect it until its leader has proposed it out. */
@@ -262,26 +276,29 @@ public final class PartitionRuntime {
 
     /** Takes a batch; false where the loop has too much to do, the work is not kept then. Any thread. */
     public boolean produce(ProduceWork work) {
-        return context.loop().tryExecute(() -> requests.produce(work));
+        return context.loop().tryExecute(() -> requests.produce(work), () -> requests.turnAway(work));
     }
 
     /** The same for a client's batch, which is refused if its producer is new and the broker has too many. */
     public boolean produce(ProduceWork work, Supplier<Tenant> tenant, String clientId) {
-        return context.loop().tryExecute(() -> {
-            Optional<String> refusal = !isStopped && replica.isLeader()
-                    ? log.refusalOfProducer(
-                            work.header(),
-                            tenant,
-                            clientId,
-                            context.loop().clock().nowMs())
-                    : Optional.empty();
-            if (refusal.isPresent()) {
-                countRefusal(ErrorCode.BUSY);
-                requests.refuse(work, ErrorCode.BUSY, refusal.get());
-            } else {
-                requests.produce(work);
-            }
-        });
+        return context.loop()
+                .tryExecute(
+                        () -> {
+                            Optional<String> refusal = !isStopped && replica.isLeader()
+                                    ? log.refusalOfProducer(
+                                            work.header(),
+                                            tenant,
+                                            clientId,
+                                            context.loop().clock().nowMs())
+                                    : Optional.empty();
+                            if (refusal.isPresent()) {
+                                countRefusal(ErrorCode.BUSY);
+                                requests.refuse(work, ErrorCode.BUSY, refusal.get());
+                            } else {
+                                requests.produce(work);
+                            }
+                        },
+                        () -> requests.turnAway(work));
     }
 
     /**
@@ -289,7 +306,8 @@ public final class PartitionRuntime {
      * refused too. Any thread; false as for {@link #produce}.
      */
     public boolean produceTogether(List<ProduceWork> works) {
-        return context.loop().tryExecute(() -> requests.produceTogether(works));
+        return context.loop()
+                .tryExecute(() -> requests.produceTogether(works), () -> works.forEach(requests::turnAway));
     }
 
     /**

@@ -112,6 +112,24 @@ public record ProduceWork(
                 NO_STREAM);
     }
 
+    /** A copy that outlives the client's answer, which releases the memory of the batch. */
+    ProduceWork withoutClient() {
+        ByteBuffer copy =
+                ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+        return new ProduceWork(
+                copy,
+                header,
+                acks,
+                arrivedNs,
+                timeoutMs,
+                clientLeaderEpoch,
+                sequences,
+                atOffset,
+                transaction,
+                (outcome, logAppendTimeMs) -> {},
+                NO_STREAM);
+    }
+
     /** True for a batch of another log, which keeps its offset and its times. */
     boolean isOfOtherLog() {
         return atOffset != ReplicaEvent.Produced.AT_LOG_END;

@@ -17,6 +17,8 @@ final class ReplicaLoop implements Executor {
     /** New work is refused while so many tasks wait for the log. */
     static final int WAITING_MAX = 1_000;
 
+    private static final long STUCK_MS = 250;
+
     private final EventLoop loop;
     private final Executor disk;
     private final Runnable logReturned;
@@ -25,6 +27,16 @@ final class ReplicaLoop implements Executor {
 
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
     private volatile boolean isFull;
+
+    private boolean isTurningAway;
+
+    /** A client's request, which has an answer that needs no log. */
+    private record Refusable(Runnable task, Runnable refusal) implements Runnable {
+        @Override
+        public void run() {
+            task.run();
+        }
+    }
 
     /** {@code logReturned} runs on the loop after each change. */
     ReplicaLoop(EventLoop loop, Executor disk, Runnable logReturned) {
@@ -47,13 +59,41 @@ final class ReplicaLoop implements Executor {
         return !isFull && loop.tryExecute(() -> runWithLog(task));
     }
 
+    /** The same for a request that gets its {@code refusal} instead, after {@link #turnAwayIfStuck}. */
+    boolean tryExecute(Runnable task, Runnable refusal) {
+        return tryExecute(new Refusable(task, refusal));
+    }
+
+    /**
+     * If the present change is still under way after a while, runs {@code stuck} and refuses requests until the log is back.
+     * Loop only.
+     */
+    void turnAwayIfStuck(Runnable stuck) {
+        Runnable change = changes.peek();
+        if (change == null) {
+            return;
+        }
+        loop.schedule(STUCK_MS, () -> {
+            if (change.equals(changes.peek())) {
+                isTurningAway = true;
+                stuck.run();
+                isFull = false;
+                for (int count = waiting.size(); count > 0; count--) {
+                    runWithLog(waiting.remove());
+                }
+            }
+        });
+    }
+
     EventLoop.Timer schedule(long delayMs, Runnable task) {
         return loop.schedule(delayMs, () -> runWithLog(task));
     }
 
     /** Runs the task now, or when the log is back. Loop only. */
     void runWithLog(Runnable task) {
-        if (isLogLent()) {
+        if (isTurningAway && task instanceof Refusable request) {
+            request.refusal().run();
+        } else if (isLogLent()) {
             waiting.add(task);
             isFull = waiting.size() >= WAITING_MAX;
         } else {
@@ -85,6 +125,7 @@ final class ReplicaLoop implements Executor {
 
     private void takeBack(Runnable then) {
         changes.remove();
+        isTurningAway = false;
         if (isLogLent()) {
             beginChange();
         }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The questions about a replica that only its loop can answer. Any thread may ask, and the answer comes on the loop. A
@@ -32,27 +33,24 @@ public final class ReplicaQueries {
 
     /** Asks what a fetch may get. */
     public boolean judgeFetch(long offset, int clientLeaderEpoch, int lastReadEpoch, Consumer<FetchVerdict> answer) {
-        return context.loop()
-                .tryExecute(() -> answer.accept(
-                        isStopped.getAsBoolean()
-                                ? gone()
-                                : withStableOffset(replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch))));
+        return judge(() -> replica.judgeFetch(offset, clientLeaderEpoch, lastReadEpoch), answer);
     }
 
     /** Asks what a question for the end of the log gets. */
     public boolean judgeEnd(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
-        return context.loop()
-                .tryExecute(() -> answer.accept(
-                        isStopped.getAsBoolean() ? gone() : withStableOffset(replica.judgeEnd(clientLeaderEpoch))));
+        return judge(() -> replica.judgeEnd(clientLeaderEpoch), answer);
     }
 
     /** Asks for {@link PartitionReplica#judgeLeadership}. */
     public boolean judgeLeadership(int clientLeaderEpoch, Consumer<FetchVerdict> answer) {
+        return judge(() -> replica.judgeLeadership(clientLeaderEpoch), answer);
+    }
+
+    private boolean judge(Supplier<FetchVerdict> verdict, Consumer<FetchVerdict> answer) {
         return context.loop()
-                .tryExecute(() -> answer.accept(
-                        isStopped.getAsBoolean()
-                                ? gone()
-                                : withStableOffset(replica.judgeLeadership(clientLeaderEpoch))));
+                .tryExecute(
+                        () -> answer.accept(isStopped.getAsBoolean() ? gone() : withStableOffset(verdict.get())),
+                        () -> answer.accept(gone()));
     }
 
     private FetchVerdict withStableOffset(FetchVerdict verdict) {
