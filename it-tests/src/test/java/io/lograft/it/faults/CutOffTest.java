@@ -13,6 +13,8 @@ import io.lograft.proto.v1.FetchOneRequest;
 import io.lograft.proto.v1.LogServiceGrpc;
 import io.lograft.proto.v1.MetadataServiceGrpc;
 import io.lograft.proto.v1.WatchMetadataRequest;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,14 +29,15 @@ class CutOffTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
 
     @RegisterExtension
-    final ClusterProcesses brokers = new ClusterProcesses(3);
+    final ClusterProcesses brokers = new ClusterProcesses(3).withKafka();
 
     @Test
     void itEndsItsStreamsAndRefusesTheSimpleApiUntilItHasAController(@TempDir Path directory) throws Exception {
         brokers.start(directory);
         ManagedChannel channel = Grpc.newChannelBuilder(brokers.address(1), InsecureChannelCredentials.create())
                 .build();
-        try {
+        try (Socket kafka = new Socket(InetAddress.getLoopbackAddress(), brokers.grpcPort(1) + 3)) {
+            kafka.setSoTimeout((int) WAIT.toMillis());
             var watch = MetadataServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(WAIT)
                     .watchMetadata(WatchMetadataRequest.getDefaultInstance());
@@ -44,6 +47,10 @@ class CutOffTest {
             assertThatThrownBy(() -> watch.forEachRemaining(change -> {}))
                     .hasMessageContaining("UNAVAILABLE: this broker is cut off");
             assertThat(refusalOfAnEmptyFetch(channel)).contains("UNAVAILABLE: this broker is cut off");
+
+            assertThat(kafka.getInputStream().read())
+                    .as("the end of a Kafka connection")
+                    .isEqualTo(-1);
 
             brokers.restart(List.of(2));
             Eventually.holds(

@@ -159,6 +159,7 @@ public final class BrokerNode implements AutoCloseable {
             }
 
             node.kafka.keepAnnounced(node.metadataLoop, node.member.peers());
+            node.kafka.sendClientsAwayWhile(node.member.readiness()::isCutOff, node.metadataLoop);
             node.metadataLoop.scheduleEvery(
                     BlockedSockets.LOOK_MS,
                     () -> node.transport

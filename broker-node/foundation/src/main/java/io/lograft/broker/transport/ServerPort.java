@@ -47,6 +47,11 @@ public final class ServerPort implements AutoCloseable {
         listening.close().awaitUninterruptibly();
     }
 
+    /** Begins to close the present connections. New ones are accepted. */
+    public void disconnectAll() {
+        connections.close();
+    }
+
     /** Closes its connections, too. */
     @Override
     public void close() {

@@ -56,6 +56,11 @@ public final class KafkaListener implements AutoCloseable {
         port.stopAccepting();
     }
 
+    /** Ends the open connections, so that their clients refresh their metadata. */
+    public void disconnectAll() {
+        port.disconnectAll();
+    }
+
     @Override
     public void close() {
         port.close();

@@ -28,8 +28,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,12 +46,13 @@ import org.slf4j.LoggerFactory;
 public final class KafkaEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEndpoints.class);
     private static final long ANNOUNCE_MS = 100;
+    private static final long SEND_AWAY_MS = 10_000;
 
     private final BrokerConfig config;
     private final BrokerSession session;
     private final Endpoints others;
     private final List<Reservation> reservations = new ArrayList<>();
-    private final List<KafkaListener> listeners = new ArrayList<>();
+    private final List<KafkaListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private final ProbedAddresses probed = new ProbedAddresses();
     private volatile List<BrokerAddress> addresses = List.of();
@@ -247,6 +250,18 @@ public final class KafkaEndpoints implements AutoCloseable {
                             new BrokerRef(config.brokerId(), session.brokerEpoch()), addresses))
                     .whenComplete((reply, failure) -> isAnnouncing.set(false));
         }
+    }
+
+    /**
+     * A broker that is cut off takes itself for the leader, so its clients get no error that makes them look for another.
+     * A lost connection does. It is repeated, because a client may have asked this broker again.
+     */
+    public void sendClientsAwayWhile(BooleanSupplier isCutOff, EventLoop metadata) {
+        metadata.scheduleEvery(SEND_AWAY_MS, () -> {
+            if (isCutOff.getAsBoolean()) {
+                listeners.forEach(KafkaListener::disconnectAll);
+            }
+        });
     }
 
     /** Refuses new connections, so that those which are open have had their first answer when they are closed. */
