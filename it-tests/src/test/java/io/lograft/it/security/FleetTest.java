@@ -22,6 +22,7 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,17 +57,22 @@ final class FleetTest {
     private static final boolean IS_FULL = Boolean.getBoolean("lograft.full");
     private static final int PUBLISHERS = IS_FULL ? 5_000 : 300;
     private static final int SUBSCRIBERS = IS_FULL ? 2_000 : 20;
+    private static final int KAFKA_CLIENTS = IS_FULL ? 2_000 : 50;
 
     @RegisterExtension
-    final ClusterProcesses broker = new ClusterProcesses(1);
+    final ClusterProcesses broker = new ClusterProcesses(1).withKafka();
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger served = new AtomicInteger();
+    private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private SslContext tls;
 
     @AfterEach
-    void disconnect() {
+    void disconnect() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
         channels.forEach(ManagedChannel::shutdownNow);
     }
 
@@ -82,6 +91,11 @@ final class FleetTest {
 
         serve("publishers", PUBLISHERS, number -> publish("web-events", number));
         serve("subscribers", SUBSCRIBERS, this::subscribe);
+        SSLContext kafkaTls = KafkaWire.tls(root.resolve("web"));
+        serve(
+                "Kafka clients",
+                KAFKA_CLIENTS,
+                number -> Thread.startVirtualThread(() -> askForMetadata(kafkaTls, number)));
 
         assertThat(broker.said(1)).doesNotContain("(limit ");
     }
@@ -128,9 +142,28 @@ final class FleetTest {
                         .build());
     }
 
+    private void askForMetadata(SSLContext kafkaTls, int number) {
+        try {
+            Socket socket = kafkaTls.getSocketFactory()
+                    .createSocket(
+                            InetAddress.getLoopbackAddress(),
+                            broker.grpcPort(1) + 3,
+                            addressOf(number).getAddress(),
+                            0);
+            sockets.add(socket);
+            new KafkaPipeline(socket).ask(List.of(new MetadataRequestData()), 9, ApiMessage.class);
+            served.incrementAndGet();
+        } catch (IOException failed) {
+            failures.add(failed);
+        }
+    }
+
+    private static InetSocketAddress addressOf(int client) {
+        return new InetSocketAddress("127.1." + client / 250 + "." + (client % 250 + 1), 0);
+    }
+
     private LogServiceGrpc.LogServiceStub connect() {
-        SocketAddress own =
-                new InetSocketAddress("127.1." + channels.size() / 250 + "." + (channels.size() % 250 + 1), 0);
+        SocketAddress own = addressOf(channels.size());
         channels.add(NettyChannelBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.grpcPort(1)))
                 .sslContext(tls)

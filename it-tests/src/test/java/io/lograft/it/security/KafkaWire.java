@@ -46,7 +46,7 @@ final class KafkaWire implements AutoCloseable {
         socket.setTcpNoDelay(true);
     }
 
-    private static SSLContext tls(Path holder) throws IOException, GeneralSecurityException {
+    static SSLContext tls(Path holder) throws IOException, GeneralSecurityException {
         TlsFiles files = new TlsFiles(holder, any -> {});
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store(files.content()));

@@ -81,7 +81,7 @@ public final class GroupSettingTable {
     public static final Setting<Long> STATE_BYTES_MAX = ROWS.broker("max.group.state.bytes", longsFrom(1 << 20))
             .described(
                     "How much heap the groups, members and offsets at a coordinator may take before it refuses new groups."
-                            + " The default is a fifth of the heap.");
+                            + " The default is an eighth of the heap.");
 
     private GroupSettingTable() {}
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the heap of all groups that a broker coordinates. Safe for use by several threads. */
 public final class GroupBudget {
-    private static final int HEAP_PARTS = 5;
+    private static final int HEAP_PARTS = 8;
     /** Existing groups must keep working when a full broker takes over those of another. */
     private static final int GROWTH_FACTOR = 2;
 

@@ -18,17 +18,20 @@ import java.util.function.ToLongFunction;
  *       go first.
  *   <li>When the budget is full, each tenant may add only a few more, and leaders refuse its further new producers.
  *   <li>A follower, or a log that is being opened, can refuse nothing. At one and a half times the budget, the logs
- *       with the most states drop their oldest unnamed ones. Named ones go only if they alone are that many.
+ *       with the most states drop their oldest unnamed ones. Named ones go only if they alone would fill the heap.
  * </ol>
  *
  * <p>Safe for use by several threads.
  */
 public final class ProducerBudget {
     /** For logs outside a broker. It counts nothing. */
-    public static final ProducerBudget UNLIMITED = new ProducerBudget(Integer.MAX_VALUE, Duration.ZERO);
+    public static final ProducerBudget UNLIMITED = new ProducerBudget(Integer.MAX_VALUE, Duration.ZERO, 0);
 
     /** A state takes 260 to 560 bytes, so a full budget is an eighth to about a quarter of the heap. */
     private static final int HEAP_BYTES_PER_STATE = 2 << 10;
+
+    /** With more names than this allows, a broker may not be able to start. */
+    private static final int HEAP_BYTES_PER_NAME_MIN = 800;
 
     private static final double SHORTENING_FROM = 0.5;
     private static final double SHORTEST_FROM = 0.875;
@@ -50,6 +53,7 @@ public final class ProducerBudget {
     }
 
     private final int statesMax;
+    private final double namesMax;
     private final long idleMsMin;
     private final LimitCounts refusals = new LimitCounts();
     private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
@@ -62,7 +66,8 @@ public final class ProducerBudget {
     private long admittedSinceMs;
 
     /** {@code idleMin} is for how long a producer may retry a batch. */
-    public ProducerBudget(int statesMax, Duration idleMin) {
+    public ProducerBudget(int statesMax, Duration idleMin, long heapBytes) {
+        this.namesMax = Math.max(statesMax * KEPT_UP_TO, (double) heapBytes / HEAP_BYTES_PER_NAME_MIN);
         this.statesMax = statesMax;
         this.idleMsMin = idleMin.toMillis();
     }
@@ -174,8 +179,7 @@ public final class ProducerBudget {
         }
 
         public boolean isOverflowingWithNames() {
-            double keptMax = statesMax * KEPT_UP_TO;
-            return namedStates.get() > keptMax && exceeds(keptMax, account -> account.namedCount);
+            return namedStates.get() > namesMax && exceeds(namesMax, account -> account.namedCount);
         }
 
         /** True if the broker would have too many even if no log had more than this one. */

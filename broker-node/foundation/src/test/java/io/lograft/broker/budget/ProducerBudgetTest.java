@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class ProducerBudgetTest {
     private static final long DAY_MS = 86_400_000;
-    private final ProducerBudget budget = new ProducerBudget(1_000, Duration.ofMinutes(10));
+    private final ProducerBudget budget = new ProducerBudget(1_000, Duration.ofMinutes(10), 2 << 20);
     private final ProducerBudget.Account log = budget.open();
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BudgetedProducersTest {
     private static final long STEADY = 1_000_000;
     private final FaultyFileStore store = new FaultyFileStore();
-    private final ProducerBudget budget = new ProducerBudget(1_000, Duration.ofSeconds(10));
+    private final ProducerBudget budget = new ProducerBudget(1_000, Duration.ofSeconds(10), 2_000_000);
     private final LogConfig config = LogConfig.DEFAULTS.withProducerBudget(budget);
     private LogHarness harness;
 
@@ -97,23 +97,23 @@ final class BudgetedProducersTest {
     }
 
     @Test
-    void namesAreDroppedOnlyIfTheyAloneOverflow() throws IOException {
+    void namesAreDroppedOnlyIfTheyAloneWouldFillTheHeap() throws IOException {
         harness = LogHarness.created(store, config);
         long[] names = LongStream.range(0, 3_000)
                 .map(number -> NamedProducerId.of("name-" + number))
                 .toArray();
-        for (int id = 0; id < 1_400; id++) {
+        for (int id = 0; id < 2_400; id++) {
             append(names[id], 1, 0);
             append(id, 0, 0);
         }
-        assertThat(LongStream.of(names).limit(1_400)).allMatch(this::knows);
+        assertThat(LongStream.of(names).limit(2_400)).allMatch(this::knows);
 
         append(STEADY, 0, 0);
-        for (int id = 1_400; id < names.length; id++) {
+        for (int id = 2_400; id < names.length; id++) {
             append(names[id], 1, 0);
         }
         harness.log.expireProducers(0);
-        assertThat(budget.states()).isBetween(1_500L, 1_750L);
+        assertThat(budget.states()).isBetween(2_500L, 2_750L);
         assertThat(knows(STEADY)).isTrue();
     }
 

@@ -238,7 +238,8 @@ final class ConfigAssembly {
                         values.optional(RecordSettingTable.PRODUCER_STATES_MAX)
                                 .orElse(ProducerBudget.statesOfHeap(
                                         Runtime.getRuntime().maxMemory())),
-                        values.value(RecordSettingTable.PRODUCER_EXPIRY_MIN)),
+                        values.value(RecordSettingTable.PRODUCER_EXPIRY_MIN),
+                        Runtime.getRuntime().maxMemory()),
                 LogConfig.Timestamps.of(values.value(RecordSettingTable.TIMESTAMP_TYPE)),
                 cleanup());
         int cores = Runtime.getRuntime().availableProcessors();
