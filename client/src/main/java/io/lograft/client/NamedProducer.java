@@ -4,6 +4,7 @@ import io.lograft.client.core.produce.BatchAck;
 import io.lograft.client.core.produce.RecordOutcome;
 import io.lograft.client.transport.SendCounts;
 import io.lograft.client.transport.Session;
+import io.lograft.client.transport.queue.HandlerSends;
 import io.lograft.model.Failure;
 import io.lograft.record.NamedProducerId;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public final class NamedProducer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record, long sequence) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, sequence, outcome);
-        return outcome;
+        return HandlerSends.note(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */

@@ -10,6 +10,7 @@ import io.lograft.client.transport.ProducerSettings;
 import io.lograft.client.transport.SendCounts;
 import io.lograft.client.transport.Session;
 import io.lograft.client.transport.TopicLanes;
+import io.lograft.client.transport.queue.HandlerSends;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -124,7 +125,7 @@ public final class Producer implements AutoCloseable {
     public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
         SendOutcome.Future outcome = new SendOutcome.Future();
         append(record, outcome);
-        return outcome;
+        return HandlerSends.note(outcome);
     }
 
     /** Sends a record; the callback gets its outcome. */

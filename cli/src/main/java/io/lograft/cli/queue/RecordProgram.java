@@ -33,6 +33,11 @@ final class RecordProgram {
      * @param lastLine of its standard error, which usually names the cause of a failure
      */
     record Exit(int status, String lastLine) {
+        /** True for the signals that stop a service: SIGHUP, SIGINT and SIGTERM. */
+        boolean isByStopSignal() {
+            return status == 129 || status == 130 || status == 143;
+        }
+
         String reason() {
             return "exit status " + status + (lastLine.isEmpty() ? "" : ": " + lastLine);
         }

@@ -40,6 +40,15 @@ final class WorkCommand extends QueueVerb {
     /** How long a signal waits for the programs that are running. Kubernetes kills a pod after 30 s. */
     private static final Duration PATIENCE = Duration.ofSeconds(25);
 
+    /**
+     * systemd and Ctrl-C signal the programs together with the worker, and a program may end before the worker has
+     * noticed. So a failure counts only after this time. A program that handles the signal may exit with any status.
+     */
+    private static final long FAILURE_WAIT_MS = 250;
+
+    /** The same for a program that such a signal has killed. */
+    private static final long SIGNAL_WAIT_MS = 5_000;
+
     private static final long LOOK_EVERY_MS = 500;
     private static final int CONCURRENCY_MAX = 1_000;
 
@@ -137,12 +146,16 @@ final class WorkCommand extends QueueVerb {
         return end.getCount() == 0;
     }
 
+    private boolean endsWithin(long ms) throws InterruptedException {
+        return end.await(ms, TimeUnit.MILLISECONDS);
+    }
+
     private void handle(CliContext context, RecordProgram program, Delivery delivery) throws InterruptedException {
         ConsumerRecord record = delivery.record();
         RecordProgram.Exit exit = isEnding() ? null : runOrStop(context, program, delivery);
         CompletableFuture<Void> stored;
-        // Ctrl-C reaches the program too, and its death by that signal is not the record's fault.
-        if (exit == null || (exit.status() != 0 && isEnding())) {
+        if (exit == null
+                || (exit.status() != 0 && endsWithin(exit.isByStopSignal() ? SIGNAL_WAIT_MS : FAILURE_WAIT_MS))) {
             stored = delivery.release();
         } else if (exit.status() == 0) {
             stored = delivery.ack().thenRun(acknowledged::incrementAndGet);
@@ -168,7 +181,10 @@ final class WorkCommand extends QueueVerb {
             }
             end.countDown();
         } catch (IOException missing) {
-            stop(new CliFailure("COMMAND", missing.getMessage()));
+            // The signal may also have hit a program that was just being started.
+            if (!endsWithin(FAILURE_WAIT_MS)) {
+                stop(new CliFailure("COMMAND", missing.getMessage()));
+            }
         } catch (CliFailure unwritten) {
             stop(unwritten);
         }

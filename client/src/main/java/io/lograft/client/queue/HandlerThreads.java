@@ -1,6 +1,7 @@
 package io.lograft.client.queue;
 
 import io.lograft.client.transport.ClientLoop;
+import io.lograft.client.transport.queue.HandlerSends;
 import io.lograft.client.transport.queue.WorkerRuntime;
 import java.util.List;
 import java.util.Objects;
@@ -48,9 +49,25 @@ final class HandlerThreads {
                         .toCompletableFuture()
                         .get();
             } catch (ExecutionException failed) {
-                throw failed.getCause() instanceof Exception cause ? cause : failed;
+                throw causeOf(failed);
             }
         };
+    }
+
+    /** A handler that ends once the records that the other one has sent are written. */
+    static QueueHandler awaitingSends(QueueHandler handler) {
+        return delivery -> {
+            try (HandlerSends sends = HandlerSends.begin()) {
+                handler.handle(delivery);
+                sends.await();
+            } catch (ExecutionException failed) {
+                throw causeOf(failed);
+            }
+        };
+    }
+
+    private static Exception causeOf(ExecutionException failed) {
+        return failed.getCause() instanceof Exception cause ? cause : failed;
     }
 
     void start(int count) {

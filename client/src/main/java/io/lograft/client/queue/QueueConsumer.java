@@ -177,6 +177,10 @@ public final class QueueConsumer implements AutoCloseable {
      * closed, by another thread or by a handler. An interrupt of the calling thread closes the worker too.
      */
     public void process(int concurrency, QueueHandler handler) {
+        runHandlers(concurrency, HandlerThreads.awaitingSends(handler));
+    }
+
+    private void runHandlers(int concurrency, QueueHandler handler) {
         if (concurrency < 1) {
             throw new IllegalArgumentException("concurrency " + concurrency + " is not positive");
         }
@@ -205,7 +209,7 @@ public final class QueueConsumer implements AutoCloseable {
 
     /** Like {@link #process}, and waits for each stage that the handler returns. So many records are in progress at once. */
     public void processAsync(int concurrency, AsyncQueueHandler handler) {
-        process(concurrency, HandlerThreads.awaiting(handler));
+        runHandlers(concurrency, HandlerThreads.awaiting(handler));
     }
 
     public boolean isClosed() {

@@ -10,8 +10,9 @@ package io.lograft.client.queue;
 @FunctionalInterface
 public interface QueueHandler {
     /**
-     * A return acknowledges the record and an exception retries it, unless the handler has settled it itself. Java drops
-     * the value of a lambda here, so give work that returns a future to {@link QueueConsumer#processAsync}.
+     * A return acknowledges the record and an exception retries it, unless the handler has settled it itself. The worker
+     * first waits for each future of {@code Producer.send} that the handler has not joined, and retries if one fails.
+     * Give work with other futures to {@link QueueConsumer#processAsync}.
      */
     void handle(Delivery delivery) throws Exception;
 }

@@ -1,7 +1,9 @@
 package io.lograft.client.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.client.transport.queue.HandlerSends;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -25,5 +27,31 @@ class HandlerThreadsTest {
         assertThatThrownBy(() -> HandlerThreads.awaiting(delivery -> new CompletableFuture<>())
                         .handle(null))
                 .isInstanceOf(InterruptedException.class);
+    }
+
+    @Test
+    void aPlainHandlerDoesNotReturnBeforeItsSendsEnd() {
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> HandlerThreads.awaitingSends(delivery -> {
+                            var unused = HandlerSends.note(new CompletableFuture<>());
+                        })
+                        .handle(null))
+                .isInstanceOf(InterruptedException.class);
+    }
+
+    @Test
+    void aFailedSendFailsItsHandlerUnlessThatHasSeenTheFailure() throws Exception {
+        IOException failure = new IOException("too large");
+        CompletableFuture<Void> failed = CompletableFuture.failedFuture(failure);
+
+        assertThatThrownBy(() -> HandlerThreads.awaitingSends(delivery -> {
+                            var unused = HandlerSends.note(failed);
+                        })
+                        .handle(null))
+                .isSameAs(failure);
+        HandlerThreads.awaitingSends(delivery ->
+                        assertThatThrownBy(HandlerSends.note(failed)::join).hasCause(failure))
+                .handle(null);
+        assertThat(HandlerSends.note(failed)).as("outside a handler").isSameAs(failed);
     }
 }

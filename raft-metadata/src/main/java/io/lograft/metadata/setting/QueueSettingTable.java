@@ -76,6 +76,18 @@ public final class QueueSettingTable {
             .byDefault(true)
             .described("Whether a dead letter has the key, value and headers of its record. Kafka's default is false.");
 
+    public static final Setting<Boolean> SHARE_DEAD_LETTER_EXPIRED = ofQueues(
+                    "errors.deadletterqueue.expired.enable", flag())
+            .byDefault(true)
+            .described("Whether unfinished records become dead letters before retention deletes them.");
+
+    public static final Setting<String> SHARE_DEAD_LETTER_CHOOSER = ofQueues(
+                    "errors.deadletterqueue.chosen.by",
+                    matching("|(CERTIFICATE|PASSWORD|TOKEN) [^ ]* (?:[^ %]|%[0-9A-F]{2})++", "set by the broker"))
+            .byDefault("")
+            .described(
+                    "The user who chose the dead-letter topic. Letters come only from topics that this user may read.");
+
     public static final Setting<Boolean> TAKES_DEAD_LETTERS = ROWS.withoutBrokerKey(flag())
             .topicKey("errors.deadletterqueue.group.enable")
             .newInMetadata()
@@ -119,6 +131,11 @@ public final class QueueSettingTable {
             .described("The size of the segments of __share_group_state.");
 
     private QueueSettingTable() {}
+
+    /** True for the settings that need metadata version 7. */
+    public static boolean needsBrokerHealth(String key) {
+        return key.equals(SHARE_DEAD_LETTER_EXPIRED.key()) || key.equals(SHARE_DEAD_LETTER_CHOOSER.key());
+    }
 
     private static <T> SettingDraft<T> ofQueues(String key, AllowedValues<T> values) {
         return ROWS.withoutBrokerKey(values).groupKey(key).newInMetadata();

@@ -242,7 +242,8 @@ public final class BrokerNode implements AutoCloseable {
                 systemThreads.loops("codec", resources.loops(), member.clocks()),
                 systemThreads.loops("queue", resources.loops(), member.clocks()));
 
-        sharedServices = SharedServices.of(serviceParts, threads, remote.reads(), this::schemaValidation);
+        sharedServices =
+                SharedServices.of(serviceParts, threads, remote.reads(), this::schemaValidation, security::mayRead);
         schemas = new NodeRegistry(
                 serviceParts, sharedServices, security, NodeRegistry.records(ownClients, readBudget, session), fatal);
         NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads, schemas.store());

@@ -3,14 +3,17 @@ package io.lograft.broker.queue;
 import io.lograft.record.DecodedRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Takes dead records through three steps: they are stored as dying with a sequence, written to their topic in the order
@@ -41,6 +44,14 @@ final class DeadLetters {
 
     private long buriedChange;
 
+    /** Records whose letters were too large, and the part of them that is not to be tried now. Not stored. */
+    private final Set<OpenRecord> oversized = new HashSet<>();
+
+    private final Set<OpenRecord> resting = new HashSet<>();
+
+    /** The number of the change that last moved such letters behind the others. */
+    private long movedChange;
+
     DeadLetters(
             QueueLog log,
             Unfinished unfinished,
@@ -57,7 +68,7 @@ final class DeadLetters {
         this.partition = head.letterPartition();
     }
 
-    /** For a record that has just left its lease. */
+    /** For a record without a lease. */
     void kill(OpenRecord record) {
         if (policy.get().deadLetterTopic().isEmpty()) {
             bury(record);
@@ -86,21 +97,26 @@ final class DeadLetters {
         }
     }
 
-    /** The next letters to write: consecutive sequences, of records in one batch. */
+    /** The next letters to write: consecutive sequences. */
     List<DeadLetter> next(int countMax) {
         Collection<OpenRecord> stored = unfinished.dyingUpTo(lastStoredSequence);
-        while (!stored.isEmpty()) {
+        // A later leader must not find a letter under a sequence that its topic has passed.
+        while (!stored.isEmpty() && changes.isStored(movedChange)) {
             OpenRecord first = stored.iterator().next();
             if (policy.get().deadLetterTopic().isEmpty()) {
                 bury(first);
                 continue;
+            }
+            if (resting.contains(first)) {
+                moveRestingBack();
+                break;
             }
             QueueBatch batch = log.batchAt(first.offset).orElse(null);
             if (batch == null) {
                 break;
             }
             if (batch.contains(first.offset)) {
-                return lettersFrom(first.sequence, batch, countMax);
+                return lettersFrom(first.sequence, countMax);
             }
             // Compaction has removed it, so there is nothing to write.
             bury(first);
@@ -108,22 +124,38 @@ final class DeadLetters {
         return List.of();
     }
 
-    private List<DeadLetter> lettersFrom(long sequence, QueueBatch batch, int countMax) {
-        List<OpenRecord> chosen = new ArrayList<>();
-        for (OpenRecord record : unfinished.dyingUpTo(lastStoredSequence)) {
-            if (chosen.size() == countMax
-                    || record.sequence != sequence + chosen.size()
-                    || !batch.contains(record.offset)) {
-                break;
-            }
-            chosen.add(record);
+    private void moveRestingBack() {
+        Collection<OpenRecord> dying = unfinished.dyingUpTo(Long.MAX_VALUE);
+        List<OpenRecord> inTheWay = dying.stream().takeWhile(resting::contains).toList();
+        if (inTheWay.size() < unfinished.records().count(OpenRecord.State.DYING)) {
+            inTheWay.forEach(record -> renumber(record.sequence));
+            movedChange = changes.current();
         }
-        Map<Long, DecodedRecord> contents =
-                batch.records(chosen.stream().map(record -> record.offset).collect(Collectors.toSet()));
+    }
+
+    private List<DeadLetter> lettersFrom(long sequence, int countMax) {
+        List<OpenRecord> chosen = LongStream.rangeClosed(sequence, lastStoredSequence)
+                .limit(countMax)
+                .mapToObj(unfinished::dyingWith)
+                .takeWhile(record -> record != null && !resting.contains(record))
+                .toList();
+        Set<Long> offsets = chosen.stream().map(record -> record.offset).collect(Collectors.toSet());
         List<DeadLetter> letters = new ArrayList<>();
+        QueueBatch batch = null;
+        Map<Long, DecodedRecord> contents = Map.of();
         long bytes = 0;
         for (int i = 0; i < chosen.size() && bytes < LETTERS_BYTES_MAX; i++) {
             OpenRecord record = chosen.get(i);
+            if (batch == null || !batch.contains(record.offset)) {
+                // Only neighbours go together, because scattered batches would each cost a read.
+                boolean isNear =
+                        batch == null || record.offset == batch.header().nextOffset();
+                batch = isNear ? log.batchAt(record.offset).orElse(null) : null;
+                if (batch == null || !batch.contains(record.offset)) {
+                    break;
+                }
+                contents = batch.records(offsets);
+            }
             Optional<DecodedRecord> content = Optional.ofNullable(contents.get(record.offset));
             letters.add(new DeadLetter(
                     record.sequence,
@@ -167,5 +199,22 @@ final class DeadLetters {
         if (record != null) {
             unfinished.renumber(record, nextSequence(record));
         }
+    }
+
+    void setAside(long sequence) {
+        OpenRecord record = unfinished.dyingWith(sequence);
+        if (record != null) {
+            oversized.add(record);
+            resting.add(record);
+        }
+    }
+
+    boolean hasAnyAside() {
+        oversized.removeIf(record -> record.state() != OpenRecord.State.DYING);
+        return !oversized.isEmpty();
+    }
+
+    void retryAll() {
+        resting.clear();
     }
 }

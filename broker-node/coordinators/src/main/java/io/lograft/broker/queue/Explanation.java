@@ -56,7 +56,7 @@ final class Explanation {
         return unfinished.due(wallMs).filter(record -> record.state() == state).count();
     }
 
-    private long startOffset() {
+    long startOffset() {
         OpenRecord first = unfinished.records().from(0);
         KeyLane behind = unfinished.lanes().furthestBehind();
         return Math.min(first == null ? scan.next : first.offset, behind == null ? scan.next : behind.searchFrom);

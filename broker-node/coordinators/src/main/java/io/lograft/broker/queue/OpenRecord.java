@@ -26,11 +26,11 @@ final class OpenRecord {
         /** The legal transitions. Any record can be done at once, because retention or compaction may remove it. */
         boolean mayBecome(State next) {
             return switch (next) {
-                // A leased record that has failed pauses or dies. The others are loaded in that state.
-                case PAUSED, DYING -> this == LEASED || this == DONE;
+                // A leased record that has failed pauses. The others are loaded in that state.
+                case PAUSED -> this == LEASED || this == DONE;
                 // A record that was due is delayed again if the clock jumps back.
                 case DELAYED -> this == READY || this == QUEUED || this == DONE;
-                case READY, QUEUED -> this != DYING;
+                case READY, QUEUED, DYING -> this != DYING;
                 // A queued record may follow an earlier one of its key to the same worker.
                 case LEASED -> this == READY || this == QUEUED;
                 case DONE -> true;

@@ -299,6 +299,31 @@ public final class QueuePartition {
         deadLetters.renumber(sequence);
     }
 
+    /** Lets later letters pass one that is too large. Its record stays, and waits for {@link #retryDeadLetters}. */
+    public void setDeadLetterAside(long sequence) {
+        deadLetters.setAside(sequence);
+    }
+
+    public boolean hasDeadLettersAside() {
+        return deadLetters.hasAnyAside();
+    }
+
+    public void retryDeadLetters() {
+        deadLetters.retryAll();
+    }
+
+    /** Turns some more of the unfinished records below an offset into dead letters, and returns how many. Leased ones stay. */
+    public int giveUpBelow(long offset, QueueTime time) {
+        return !policy.deadLetterTopic().isEmpty() && supply(1, time.wallMs())
+                ? expiry.giveUpBelow(offset, deadLetters, time.wallMs())
+                : 0;
+    }
+
+    /** Every record below is finished. */
+    public long startOffset() {
+        return explanation.startOffset();
+    }
+
     /** Takes up {@link StateWrite#redriven} of the stored state. */
     public void loadRedriven(Map<PartitionId, LetterProgress> stored) {
         redriven.load(stored);

@@ -141,6 +141,14 @@ final class Unfinished {
         }
     }
 
+    /** Drops the due time of a record that is about to die. */
+    void unschedule(OpenRecord record) {
+        if (record.state() == OpenRecord.State.PAUSED || record.state() == OpenRecord.State.DELAYED) {
+            timetable.remove(record);
+        }
+        record.dueMs = 0;
+    }
+
     /** The record must be the next of its key. */
     void lease(OpenRecord record, LeaseHolder holder) {
         records.move(record, OpenRecord.State.LEASED);
@@ -153,7 +161,7 @@ final class Unfinished {
         }
     }
 
-    /** Places a leased or ready record again, after its fields were set for what comes next. */
+    /** Places a record again, after its fields were set for what comes next. */
     void giveBack(OpenRecord record) {
         KeyLane lane = leaveLane(record);
         admit(record);

@@ -3,8 +3,10 @@ package io.lograft.broker.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.model.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class DeadLettersTest {
@@ -98,5 +100,31 @@ final class DeadLettersTest {
         queue.write();
 
         assertThat(route(2)).hasValue(1);
+    }
+
+    @Test
+    void givingUpReachesPausedRecordsAndThoseBehindThemButSparesLeasedAndLaterOnes() {
+        queue.configure(DrivenQueue.policy(true, 5, 1_000, "dlq"));
+        queue.log.append("held");
+        for (int i = 0; i < 200; i++) {
+            queue.log.append("stuck");
+        }
+        queue.take(worker, 1);
+        queue.settle(worker, Settlement.Kind.RETRY, queue.take(worker, 1));
+
+        List<Long> written = new ArrayList<>();
+        for (int round = 0; round < 10; round++) {
+            queue.core.giveUpBelow(200, queue.time());
+            queue.write();
+            for (DeadLetter letter : queue.core.nextDeadLetters(256)) {
+                assertThat(letter.content()).isPresent();
+                written.add(letter.offset());
+                queue.core.deadLettersWritten(letter.sequence());
+            }
+        }
+
+        assertThat(written).isEqualTo(LongStream.range(1, 200).boxed().toList());
+        assertThat(queue.core.startOffset()).isZero();
+        assertThat(queue.drain(worker)).containsExactly(200L);
     }
 }

@@ -16,11 +16,11 @@ final class OpenRecordsTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
         DONE    | DELAYED QUEUED READY PAUSED DYING
-        DELAYED | QUEUED READY DONE
-        QUEUED  | DELAYED READY LEASED DONE
-        READY   | DELAYED QUEUED LEASED DONE
+        DELAYED | QUEUED READY DYING DONE
+        QUEUED  | DELAYED READY LEASED DYING DONE
+        READY   | DELAYED QUEUED LEASED DYING DONE
         LEASED  | QUEUED READY PAUSED DYING DONE
-        PAUSED  | QUEUED READY DONE
+        PAUSED  | QUEUED READY DYING DONE
         DYING   | DONE
         """)
     void aStateLeadsOnlyToThese(State from, String legal) {

@@ -116,12 +116,12 @@ public final class QueueFindings {
         }
     }
 
-    /** A queue starts on a recreated topic, or an added partition, only when a worker asks for its records. */
+    /** A queue that starts at the latest record skips what comes before its first worker. */
     private void uncounted() {
         for (String topic : queue.topics()) {
             List<TopicPartition> partitions = queue.partitions().stream()
                     .filter(progress ->
-                            progress.startOffset() < 0 && progress.obstacle().isEmpty())
+                            progress.endOffset() < 0 && progress.obstacle().isEmpty())
                     .map(QueueDescription.Progress::partition)
                     .filter(partition -> partition.topic().equals(topic))
                     .toList();

@@ -66,6 +66,7 @@ public final class RemoteLog {
     private long overdueOffset;
 
     private long dueSinceMs = Long.MAX_VALUE;
+    private OptionalLong expiredBelow = OptionalLong.empty();
 
     /** {@code random} makes keys unique. */
     public RemoteLog(RemoteLogRecord pointer, RemoteKeys keys, RemoteLimits limits, LongSupplier random, long nowMs) {
@@ -81,6 +82,7 @@ public final class RemoteLog {
         if (event instanceof RemoteEvent.Looked look) {
             RemotePolicy policy = new RemotePolicy(look, limits);
             follow(look.pointer(), nowMs);
+            expiredBelow = policy.isHeldTier() ? OptionalLong.of(policy.expiredBelow(entries())) : OptionalLong.empty();
             dueSinceMs = isUploadDue(policy) ? Math.min(dueSinceMs, nowMs) : Long.MAX_VALUE;
             if (owed instanceof Owed.Nothing) {
                 cleanUp(nowMs).or(() -> advance(policy, nowMs)).ifPresent(effect -> {
@@ -94,6 +96,11 @@ public final class RemoteLog {
             }
             owed = new Owed.Nothing();
         }
+    }
+
+    /** What retention would delete by the last look, if nothing held it. Empty if the replica's own retention applies. */
+    public OptionalLong expiredBelow() {
+        return expiredBelow;
     }
 
     /** For how long an upload has been due without being committed; 0 if none is due. */

@@ -4,6 +4,7 @@ import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.log.retention.LocalLog;
 import io.lograft.broker.log.retention.RetainedSegment;
 import io.lograft.broker.log.retention.RetentionPolicy;
+import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +78,32 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
         if (draft.isBackup()) {
             return log().startOffset();
         }
-        List<RetainedSegment> objects = draft.entries().stream()
+        return Math.max(
+                log().wantedStartOffset(), retainedFrom(objects(draft.entries()), draft.endOffset(), log().heldFrom()));
+    }
+
+    boolean isHeldTier() {
+        return log().heldFrom() < Long.MAX_VALUE
+                && !wantsBackup()
+                && !extent().isBackup()
+                && (copies() || look.pointer().hasManifest());
+    }
+
+    /** Where retention would have a tier start if nothing held it. Without {@code entries}, all objects count as one. */
+    long expiredBelow(List<RemoteObject> entries) {
+        return retainedFrom(entries.isEmpty() ? allAsOne() : objects(entries), extent().endOffset(), Long.MAX_VALUE);
+    }
+
+    private List<RetainedSegment> allAsOne() {
+        RemoteExtent all = extent();
+        return all.hasRecords()
+                ? List.of(new RetainedSegment(
+                        all.startOffset(), all.endOffset(), all.sizeBytes(), all.maxTimestampMs(), all.uploadedMs()))
+                : List.of();
+    }
+
+    private static List<RetainedSegment> objects(List<RemoteObject> entries) {
+        return entries.stream()
                 .map(entry -> new RetainedSegment(
                         entry.baseOffset(),
                         entry.nextOffset(),
@@ -85,7 +111,6 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
                         entry.maxTimestampMs(),
                         entry.uploadedMs()))
                 .toList();
-        return Math.max(log().wantedStartOffset(), retainedFrom(objects, draft.endOffset()));
     }
 
     /** A later start, if retention takes all that is uploaded. The pointer tells that without the manifest. */
@@ -94,21 +119,19 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
         if (all.isBackup() || wantsBackup()) {
             return OptionalLong.empty();
         }
-        RetainedSegment objects = new RetainedSegment(
-                all.startOffset(), all.endOffset(), all.sizeBytes(), all.maxTimestampMs(), all.uploadedMs());
-        long start = retainedFrom(all.hasRecords() ? List.of(objects) : List.of(), all.endOffset());
+        long start = retainedFrom(allAsOne(), all.endOffset(), log().heldFrom());
         boolean isBeyond =
                 all.hasRecords() ? start >= all.endOffset() : start > Math.max(all.endOffset(), log().startOffset());
         return isBeyond ? OptionalLong.of(start) : OptionalLong.empty();
     }
 
-    private long retainedFrom(List<RetainedSegment> objects, long end) {
+    private long retainedFrom(List<RetainedSegment> objects, long end, long heldFrom) {
         if (!log().cleanup().deletes()) {
             return 0;
         }
         OptionalLong wallMs = log().isClockSound() ? OptionalLong.of(look.wallMs()) : OptionalLong.empty();
         return RetentionPolicy.logStart(
-                wholeLog(objects, end), log().cleanup().retention(), log().highWatermark(), wallMs);
+                wholeLog(objects, end), log().cleanup().retention(), Math.min(log().highWatermark(), heldFrom), wallMs);
     }
 
     /**

@@ -48,10 +48,35 @@ final class RemoteLogTest {
                 0,
                 new CleanupConfig(false, true, RetentionConfig.DEFAULTS, CompactionConfig.DEFAULTS),
                 TierConfig.of(Map.of("remote.storage.enable", "true")),
-                true);
+                true,
+                Long.MAX_VALUE);
         List<RemoteEffect> effects = new ArrayList<>();
         leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1), 0, effects);
         return effects.getFirst();
+    }
+
+    @Test
+    void aTierKeepsExpiredRecordsWhileTheyAreHeldAndTellsOfThem() {
+        for (long heldFrom : List.of(0L, LOG_END)) {
+            elect(0);
+            LocalLog log = new LocalLog(
+                    0,
+                    LOG_END,
+                    LOG_END,
+                    List.of(new RetainedSegment(0, LOG_END, 10_000, 1, 1)),
+                    CompactionCheckpoint.NOTHING,
+                    0,
+                    new CleanupConfig(true, false, new RetentionConfig(10, -1), CompactionConfig.DEFAULTS),
+                    TierConfig.of(Map.of("remote.storage.enable", "true")),
+                    true,
+                    heldFrom);
+            List<RemoteEffect> effects = new ArrayList<>();
+            leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1_000), 0, effects);
+
+            assertThat(leader.expiredBelow()).hasValue(LOG_END);
+            assertThat(effects.getFirst())
+                    .isInstanceOf(heldFrom == 0 ? RemoteEffect.Upload.class : RemoteEffect.StoreManifest.class);
+        }
     }
 
     private void uploadUpTo(long end, CompactionCheckpoint compaction) {

@@ -336,10 +336,13 @@ final class QueueChecker {
                         .count();
     }
 
-    void verifyDeadLetters(Collection<QueuedRecord> letters) {
+    void verifyDeadLetters(Collection<QueuedRecord> letters, boolean mayHaveExpired) {
         for (QueuedRecord letter : isSuspended ? List.<QueuedRecord>of() : letters) {
             Fate fate = byId.get(letter.id());
-            if (fate == null || !fate.record.equals(letter) || fate.deliveryCount == 0 || fate.hasDeadLetter) {
+            if (fate == null
+                    || !fate.record.equals(letter)
+                    || (fate.deliveryCount == 0 && !mayHaveExpired)
+                    || fate.hasDeadLetter) {
                 throw Invariant.ONE_DEAD_LETTER.broken(
                         "the letter " + letter + " is the second of " + fate + ", or no copy of a delivered record");
             }

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim;
 
+import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.queue.QueueCommand;
 import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.sim.world.Invariant;
@@ -202,9 +203,13 @@ final class SimQueues {
 
     void verifyAtRest() {
         int leader = cluster.partitionImage(DEAD_LETTERS).orElseThrow().leader();
-        checker.verifyDeadLetters(QueuedRecord.decode(
-                        cluster.process(leader).replica(DEAD_LETTERS).log().bytes())
-                .values());
+        checker.verifyDeadLetters(
+                QueuedRecord.decode(cluster.process(leader)
+                                .replica(DEAD_LETTERS)
+                                .log()
+                                .bytes())
+                        .values(),
+                !cluster.retention().equals(new RetentionConfig(-1, -1)));
         for (PartitionId partition : cluster.userPartitions()) {
             checker.verifyFinished(partition, statuses.get(partition).expired());
         }

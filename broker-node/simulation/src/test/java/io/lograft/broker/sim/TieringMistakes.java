@@ -94,7 +94,8 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
                         log.wantedStartOffset(),
                         log.cleanup(),
                         log.tier(),
-                        log.isClockSound()),
+                        log.isClockSound(),
+                        log.heldFrom()),
                 look.pointer(),
                 look.topic(),
                 look.wallMs());

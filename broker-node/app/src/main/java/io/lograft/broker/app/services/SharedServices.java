@@ -32,6 +32,7 @@ import io.lograft.broker.transaction.runtime.TransactionCoordinators;
 import io.lograft.broker.transaction.service.TransactionCoordination;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.InternalTopic;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** The services for the clients of every protocol; made once for a broker. */
@@ -60,7 +61,8 @@ public record SharedServices(
             NodeServices.Parts parts,
             NodeServices.Threads threads,
             RemoteReads remote,
-            Supplier<SchemaValidation> schemas) {
+            Supplier<SchemaValidation> schemas,
+            BiPredicate<String, String> mayRead) {
         BrokerSession session = parts.session();
         LeadershipBarrier barrier = () -> session.barrier().thenAccept(index -> {});
         NodeState state = NodeState.of(parts.config(), session);
@@ -103,6 +105,7 @@ public record SharedServices(
                 transactions,
                 queues(
                         parts,
+                        new QueueSettings(parts.settings()::startedWith, mayRead),
                         QueueNames.of(groups, offsetsTopic),
                         new QueueLeaders.Local(
                                 intakes,
@@ -144,9 +147,10 @@ public record SharedServices(
         return new ShareGroups(groups, queues);
     }
 
-    private static QueueLeaders queues(NodeServices.Parts parts, QueueNames names, QueueLeaders.Local local) {
+    private static QueueLeaders queues(
+            NodeServices.Parts parts, QueueSettings settings, QueueNames names, QueueLeaders.Local local) {
         BrokerSession session = parts.session();
-        QueueSettings settings = new QueueSettings(parts.settings()::startedWith);
+
         CoordinatorTopic topic = new CoordinatorTopic(
                 InternalTopic.QUEUES,
                 session::image,

@@ -6,16 +6,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.access.AccessRule;
 import io.lograft.access.Operation;
+import io.lograft.access.Resource;
+import io.lograft.broker.access.Gatekeeper;
+import io.lograft.broker.access.Identity;
 import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.TestAccess;
 import io.lograft.broker.queue.QueueCommand;
+import io.lograft.broker.queue.Settlement;
 import io.lograft.broker.queue.service.DeadLetterGuard;
 import io.lograft.broker.queue.service.DeadLetterTopics;
 import io.lograft.broker.service.RuntimeChanges;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.RecordSettingTable;
+import io.lograft.model.PartitionId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,8 +46,8 @@ final class DeadLetterGuardTest {
                 .change(
                         Optional.of(access.caller(user, "test")),
                         new DeadLetterGuard.Change(QUEUE, settings, List.of(), List.of(), false),
-                        isValidateOnly -> new RuntimeChanges(bench.cluster.metadata)
-                                .alter(SettingsOwner.group(QUEUE), settings, List.of(), isValidateOnly)));
+                        (set, removed, isValidateOnly) -> new RuntimeChanges(bench.cluster.metadata)
+                                .alter(SettingsOwner.group(QUEUE), set, removed, isValidateOnly)));
     }
 
     private void read(String topic, Map<String, String> settings) {
@@ -157,5 +163,30 @@ final class DeadLetterGuardTest {
         assertThat(settingsOf("mine")).isEqualTo(before);
         assertThat(topics.shortcomings(QUEUE, List.of("scans")))
                 .containsOnlyKeys("cleanup.policy", "retention.ms", "max.message.bytes", "remote.storage.enable");
+    }
+
+    @Test
+    void aLaterTopicSendsNoLettersUntilAUserWhoMayReadItHasChosen() {
+        bench.cluster.metadata.carryOut(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.BROKER_HEALTH));
+        Gatekeeper gatekeeper = access.caller("eve", "test").gatekeeper();
+        bench.cluster.mayRead =
+                (who, topic) -> gatekeeper.may(Identity.parse(who), Operation.READ, Resource.topic(topic));
+        read("eve", Map.of());
+        PartitionId letters = bench.createTopic("eve-letters", TAKES_LETTERS);
+        allowEve(Operation.ALL, "topic:eve*");
+        assertThat(set("eve", Map.of(TOPIC, "eve-letters")).message()).isEmpty();
+
+        PartitionId secret = bench.createTopic("secret", Map.of());
+        bench.produce(secret, List.of("a"));
+        bench.work(secret, Settlement.Kind.REJECT);
+        set("eve", Map.of(TOPIC, "eve-letters", "errors.deadletterqueue.chosen.by", "CERTIFICATE host admin"));
+        set("eve", Map.of("errors.deadletterqueue.chosen.by", ""));
+        bench.cluster.pass(2_000);
+        assertThat(bench.cluster.replica(letters).view().highWatermark()).isZero();
+        assertThat(bench.run(secret, new QueueCommand.Describe()).obstacle()).contains("may not read this topic");
+
+        assertThat(set("admin", Map.of(TOPIC, "eve-letters")).message()).isEmpty();
+        bench.cluster.pass(2_000);
+        assertThat(bench.cluster.replica(letters).view().highWatermark()).isEqualTo(1);
     }
 }

@@ -394,7 +394,7 @@ final class QueueCoordinationTest {
     }
 
     @Test
-    void aRecordWhoseLetterCannotFitStaysInTheQueue() {
+    void aRecordWhoseLetterCannotFitStaysInTheQueueAndLetsLaterLettersPass() throws IOException {
         set("errors.deadletterqueue.topic.name", "dlq.billing");
         PartitionId letters = createDeadLetterTopic();
         byte[] noise = new byte[(1 << 20) - 100];
@@ -410,6 +410,17 @@ final class QueueCoordinationTest {
         assertThat(cluster.replica(letters).view().highWatermark()).isZero();
         assertThat(status().dying()).isEqualTo(1);
         assertThat(status().obstacle()).contains("offset 0", "'dlq.billing'", "max.message.bytes");
+
+        produce("b");
+        settle(worker, take(worker).first(), Settlement.Kind.REJECT);
+        cluster.pass(1_000);
+        assertThat(records(letters)).extracting(DecodedRecord::key).containsExactly(bytes("b"));
+        assertThat(status().obstacle()).contains("offset 0");
+
+        set("errors.deadletterqueue.copy.record.enable", "false");
+        cluster.pass(6_000);
+        assertThat(records(letters)).hasSize(2);
+        assertThat(status().obstacle()).isEmpty();
     }
 
     @Test

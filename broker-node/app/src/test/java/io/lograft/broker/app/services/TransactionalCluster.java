@@ -24,7 +24,10 @@ import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.host.BareHost;
 import io.lograft.broker.host.ReplicaHost;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.log.config.CompactionConfig;
 import io.lograft.broker.log.config.LogConfig;
+import io.lograft.broker.log.config.RetentionConfig;
 import io.lograft.broker.log.io.FaultyFileStore;
 import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.queue.runtime.QueueLeaders;
@@ -62,6 +65,7 @@ import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
@@ -84,6 +88,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -102,6 +107,7 @@ final class TransactionalCluster implements Clock {
     Predicate<Object> isLost = request -> false;
 
     int callCount;
+    BiPredicate<String, String> mayRead = (identity, topic) -> true;
 
     /** The broker that is asked whether a queue exists. If it is null, each broker answers that itself. */
     BrokerId queueCoordinator;
@@ -223,7 +229,7 @@ final class TransactionalCluster implements Clock {
                         offsets,
                         loops,
                         64 << 20),
-                new QueueSettings(setting -> Optional.empty()));
+                new QueueSettings(setting -> Optional.empty(), (identity, topic) -> mayRead.test(identity, topic)));
     }
 
     DeadLetterTopics deadLetterTopics() {
@@ -292,7 +298,11 @@ final class TransactionalCluster implements Clock {
         return new ReplicaSpec(
                 id,
                 new TopicPartition(topic.name(), id.partition()),
-                LogConfig.DEFAULTS,
+                RetentionSettingTable.RETENTION_MS
+                        .ofTopic(topic.configs())
+                        .map(ms -> LogConfig.DEFAULTS.withCleanup(
+                                new CleanupConfig(true, false, new RetentionConfig(ms, -1), CompactionConfig.DEFAULTS)))
+                        .orElse(LogConfig.DEFAULTS),
                 ProduceRules.of(1 << 20),
                 new PartitionConfiguration(
                         leader, 1, Optional.of(leader), partition.leaderEpoch(), 1, replicas, 1, FlushMode.COMMIT, -1),

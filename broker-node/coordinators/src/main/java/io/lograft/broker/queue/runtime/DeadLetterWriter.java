@@ -56,6 +56,11 @@ final class DeadLetterWriter {
     private boolean isBusy;
     private String failure = "";
 
+    /** Why the last letter was set aside. */
+    private String oversize = "";
+
+    private boolean isRetryPlanned;
+
     /** Up to this sequence the letters go one by one, as the topic has refused them together. */
     private long singleUpTo;
 
@@ -74,6 +79,7 @@ final class DeadLetterWriter {
         List<DeadLetter> letters = core.nextDeadLetters(singleUpTo > 0 ? 1 : LETTERS_MAX);
         if (letters.isEmpty()) {
             failure = "";
+            planRetry();
             return;
         }
         isBusy = true;
@@ -86,6 +92,13 @@ final class DeadLetterWriter {
                 .orElse(false)) {
             rest("the topic '" + topicName + "' lacks the setting " + QueueSettingTable.TAKES_DEAD_LETTERS.topicKey()
                     + "=true");
+        } else if (!term.context
+                .settings()
+                .allowsLettersFrom(
+                        image, term.queue, term.partition.topicPartition().topic())) {
+            rest(
+                    "the user who chose '" + topicName
+                            + "' may not read this topic. Choose it again as a user who may, with lograft queue alter --dead-letter");
         } else {
             boolean copies = term.context.settings().of(image, term.queue, QueueSettingTable.SHARE_DEAD_LETTER_COPY);
             DeadLetterBatch.Content content =
@@ -132,10 +145,26 @@ final class DeadLetterWriter {
             core.deadLetterSkipped(last);
             resume();
         } else if (code == ErrorCode.RECORD_TOO_LARGE) {
-            attempt.withNextCodec()
-                    .ifPresentOrElse(this::send, () -> rest(tooLarge(attempt, sizeBytes), TOO_LARGE_AGAIN_AFTER_MS));
+            attempt.withNextCodec().ifPresentOrElse(this::send, () -> setAside(attempt, sizeBytes));
         } else {
             rest(answer.getFailure().getMessage());
+        }
+    }
+
+    private void setAside(Attempt attempt, int sizeBytes) {
+        oversize = "a record stays in the queue: " + tooLarge(attempt, sizeBytes);
+        core.setDeadLetterAside(attempt.letters().getFirst().sequence());
+        resume();
+    }
+
+    private void planRetry() {
+        if (!isRetryPlanned && core.hasDeadLettersAside()) {
+            isRetryPlanned = true;
+            term.after(TOO_LARGE_AGAIN_AFTER_MS, () -> {
+                isRetryPlanned = false;
+                core.retryDeadLetters();
+                progressed.run();
+            });
         }
     }
 
@@ -150,12 +179,9 @@ final class DeadLetterWriter {
     }
 
     private void rest(String why) {
-        rest(why, AGAIN_AFTER_MS);
-    }
 
-    private void rest(String why, long forMs) {
         failure = "dead letters cannot be written, and their records stay in the queue: " + why;
-        term.after(forMs, this::resume);
+        term.after(AGAIN_AFTER_MS, this::resume);
     }
 
     private void resume() {
@@ -173,6 +199,6 @@ final class DeadLetterWriter {
 
     /** Empty if the last attempt did not fail. */
     String obstacle() {
-        return failure;
+        return failure.isEmpty() && core.hasDeadLettersAside() ? oversize : failure;
     }
 }

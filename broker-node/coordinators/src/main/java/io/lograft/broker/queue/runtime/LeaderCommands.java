@@ -108,7 +108,7 @@ final class LeaderCommands {
     private void refused(Failure why) {
         answer.accept(
                 why.code() == ErrorCode.NONE
-                        ? QueueReport.of(QueueStatus.NOT_STARTED)
+                        ? QueueReport.of(queue.statusBeforeStart(partition))
                         : QueueReport.refused(why.code(), why.message()));
     }
 

@@ -22,10 +22,34 @@ record LeaderReminders(QueueContext context) implements QueueStateShard.Partitio
 
     @Override
     public void remind(QueueLogKey key) {
+        remind(key.getQueue(), partition(key));
+    }
+
+    @Override
+    public void remindOfTopic(String queue, String topic) {
+        context.image()
+                .get()
+                .topic(topic)
+                .ifPresent(found ->
+                        found.partitions().forEach(one -> remind(queue, new PartitionId(found.id(), one.partition()))));
+    }
+
+    @Override
+    public long stampOf(String topic) {
+        return context.image()
+                .get()
+                .topic(topic)
+                .map(found -> ((long) found.id().hashCode() << 32)
+                        + found.partitions().stream()
+                                .mapToLong(one -> 1L + one.leaderEpoch())
+                                .sum())
+                .orElse(0L);
+    }
+
+    private void remind(String queue, PartitionId partition) {
         var unused = context.peers()
-                .askLeader(QueueMessages.about(key.getQueue(), partition(key))
-                        .setReminder(true)
-                        .build());
+                .askLeader(
+                        QueueMessages.about(queue, partition).setReminder(true).build());
     }
 
     private static PartitionId partition(QueueLogKey key) {

@@ -2,6 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
@@ -15,6 +16,7 @@ import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -34,6 +36,9 @@ final class LeaderTerm {
 
     /** A smaller state stays loaded without workers, so that its metrics show the records that come. */
     private static final int UNLOAD_RECORDS_MIN = 1_000;
+
+    /** The store reminds a leader every minute while the queue has its topic. */
+    private static final long UNSTARTED_KEPT_MS = 90_000;
 
     private record Deferred(Consumer<QueuePartitionRuntime> work, Consumer<Failure> refused) {}
 
@@ -58,6 +63,9 @@ final class LeaderTerm {
 
     /** Null unless it was unloaded. */
     private UnloadedStatus unloaded;
+
+    /** Where the queue will start, while it has the topic but no state here. */
+    private OptionalLong futureStart = OptionalLong.empty();
 
     /** {@code wake} must take calls from any thread. */
     LeaderTerm(QueueContext context, String queue, PartitionRuntime partition, int epoch, Runnable wake) {
@@ -116,6 +124,7 @@ final class LeaderTerm {
         }
         isLoading = false;
         unloaded = null;
+        futureStart = OptionalLong.empty();
         LOG.info(
                 "{}: serves from offset {}, with {} open records",
                 this,
@@ -125,13 +134,33 @@ final class LeaderTerm {
         wake.run();
     }
 
-    /** The store has no state, and the load was not to create any. */
-    void absent() {
+    /** The store has no state, and the load was not to create any. {@code start} is where a first worker would begin. */
+    void absent(OptionalLong start) {
+        futureStart = start;
         if (isStartWanted) {
             new StateLoading(this, true).begin();
+        } else if (start.isPresent()) {
+            isLoading = false;
+            takeDeferred()
+                    .forEach(call -> call.refused().accept(new Failure(ErrorCode.NONE, this + ": it has not started")));
         } else {
             end(ErrorCode.NONE, "it has not started");
         }
+    }
+
+    /** All records that a first worker would get count as ready. */
+    Optional<QueueStatus> statusBeforeStart(QueueTime time) {
+        if (futureStart.isEmpty()) {
+            return Optional.empty();
+        }
+        CachedLog log = new CachedLog(context, partition, epoch, loop, wake);
+        log.isolate(context.settings().policy(image(), queue).rules().isolation());
+        long end = log.endOffset();
+        long start = Math.min(end, Math.max(futureStart.getAsLong(), log.startOffset()));
+        long sinceMs = log.timestampAt(start);
+        log.close();
+        long ageMs = sinceMs < 0 ? 0 : Math.max(0, time.wallMs() - sinceMs);
+        return Optional.of(new QueueStatus(-1, end, end - start, 0, 0, 0, 0, 0, 0, 0, ageMs, "", 0));
     }
 
     void failed(ErrorCode code, String message) {
@@ -193,7 +222,8 @@ final class LeaderTerm {
     }
 
     void reloadIfOutdated(QueueTime time) {
-        if (unloaded != null && unloaded.isOutdated(partition.view(), time)) {
+        if ((unloaded != null && unloaded.isOutdated(partition.view(), time))
+                || (futureStart.isPresent() && time.nowMs() - usedAtMs >= UNSTARTED_KEPT_MS)) {
             use(false, time);
         }
     }
@@ -203,6 +233,7 @@ final class LeaderTerm {
         return current()
                 .map(state -> state.core.status("", time))
                 .or(() -> Optional.ofNullable(unloaded).map(last -> last.status(partition.view(), time)))
+                .or(() -> statusBeforeStart(time))
                 .map(status -> new QueueMetrics.Sample(queue, partition.topicPartition(), status));
     }
 

@@ -90,6 +90,7 @@ public final class QueueLeaders implements QueueCoordination {
     public static QueueLeaders attach(Cluster cluster, Local local, QueueSettings settings) {
         QueueLeaders made = new QueueLeaders(cluster, local, settings);
         local.intakes().partitions().watch(made.store);
+        local.intakes().partitions().watch(new QueueHolds(made.context));
         return made;
     }
 

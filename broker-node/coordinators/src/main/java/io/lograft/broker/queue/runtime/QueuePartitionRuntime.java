@@ -33,6 +33,9 @@ final class QueuePartitionRuntime {
     /** How long a new leader leases nothing, so that workers can reclaim what they hold. */
     private static final long RECLAIM_MS = 1_000;
 
+    /** Retention repeats its demand, so one that it has dropped ends by itself. */
+    private static final long GIVE_UP_FOR_MS = 2_000;
+
     final QueuePartition core;
     final StateWriter writer;
     private final PartitionRuntime partition;
@@ -49,6 +52,9 @@ final class QueuePartitionRuntime {
 
     private long leasesFromMs;
     private int countedRecords;
+    private long giveUpBelow;
+    private long giveUpUntilMs = Long.MIN_VALUE;
+    private long givenUpCount;
 
     /** Throws as {@link QueueHead#decode} does. {@code wake} is called when there may be something new to do. */
     QueuePartitionRuntime(LeaderTerm term, StateLoading.Loaded loaded, QueuePolicy policy, Runnable wake) {
@@ -125,9 +131,24 @@ final class QueuePartitionRuntime {
     /** Starts the writes that are due, and returns in how many milliseconds there is something to do. */
     long flush(QueuePolicy policy, QueueTime time) {
         log.tick(time.nowMs());
+        // The workers of a former leader may still reclaim their records.
+        if (time.nowMs() < giveUpUntilMs && !awaitsReclaims(time)) {
+            givenUpCount += core.giveUpBelow(giveUpBelow, time);
+        }
         deadLetters.flush(policy.deadLetterTopic());
         writer.flush(time.nowMs());
         return time.nowMs() < leasesFromMs ? leasesFromMs - time.nowMs() : core.nextEventInMs(time);
+    }
+
+    /** Has the next rounds {@link QueuePartition#giveUpBelow give up} records, and answers with the stored progress. */
+    void giveUpBelow(long offset, QueueTime time, Consumer<QueueHold.Answer> answer) {
+        QueueHold.Answer progress = new QueueHold.Answer(core.startOffset(), givenUpCount);
+        if (progress.startOffset() < offset) {
+            giveUpBelow = offset;
+            giveUpUntilMs = time.nowMs() + GIVE_UP_FOR_MS;
+        }
+        writer.whenStored(
+                (code, message) -> answer.accept(code == ErrorCode.NONE ? progress : QueueHold.Answer.UNKNOWN));
     }
 
     /** See {@link QueuePartition#redrive}. */

@@ -2,6 +2,7 @@ package io.lograft.broker.queue.runtime;
 
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.queue.QueuePolicy;
+import io.lograft.broker.queue.QueueStatus;
 import io.lograft.broker.queue.QueueTime;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
@@ -117,9 +118,16 @@ final class QueueScheduler {
         });
     }
 
-    /** The store has state for the partition. If this broker does not lead it, the store will remind the one that does. */
+    /** The queue reads the partition. If this broker does not lead it, the store will remind the one that does. */
     void remind(PartitionId id) {
         find(id, notLeader -> {}).ifPresent(partition -> partition.remind(time()));
+    }
+
+    /** For a partition that was just found to have no state. */
+    QueueStatus statusBeforeStart(PartitionId id) {
+        return Optional.ofNullable(partitions.get(id))
+                .flatMap(term -> term.statusBeforeStart(time()))
+                .orElse(QueueStatus.NOT_STARTED);
     }
 
     void release(WorkerSession worker) {

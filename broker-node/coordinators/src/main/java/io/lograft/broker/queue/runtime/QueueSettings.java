@@ -10,15 +10,25 @@ import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.metadata.setting.Setting;
 import io.lograft.model.Isolation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /** Finds the settings of a queue: the group's own value, else this broker's, else the default. Immutable. */
 public final class QueueSettings {
     private final Function<Setting<?>, Optional<String>> ofBroker;
 
-    /** {@code ofBroker} tells the value that the broker started with, if it has one. */
+    private final BiPredicate<String, String> mayRead;
+
+    /** For a broker without ACLs. */
     public QueueSettings(Function<Setting<?>, Optional<String>> ofBroker) {
+        this(ofBroker, (identity, topic) -> true);
+    }
+
+    /** {@code ofBroker} tells the value that the broker started with. {@code mayRead} judges a stored identity and a topic. */
+    public QueueSettings(Function<Setting<?>, Optional<String>> ofBroker, BiPredicate<String, String> mayRead) {
+        this.mayRead = mayRead;
         this.ofBroker = ofBroker;
     }
 
@@ -63,5 +73,25 @@ public final class QueueSettings {
                 yield new OffsetQuestion.Position.AtOrAfter(Math.max(0, wallMs - back.toMillis()));
             }
         };
+    }
+
+    /** False if the user who chose the queue's dead-letter topic may not read this topic. */
+    boolean allowsLettersFrom(ClusterImage image, String queue, String topic) {
+        String chooser = of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER);
+        return chooser.isEmpty() || mayRead.test(chooser, topic);
+    }
+
+    /** The queues whose unfinished records become dead letters before retention deletes them. */
+    List<String> keepingExpired(ClusterImage image) {
+        return image.metadataVersion() < MetadataVersion.BROKER_HEALTH
+                ? List.of()
+                : image.settingsOwners().stream()
+                        .filter(owner -> owner.kind() == SettingsOwner.Kind.GROUP)
+                        .map(SettingsOwner::name)
+                        .filter(queue -> !of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_TOPIC)
+                                        .isEmpty()
+                                && of(image, queue, QueueSettingTable.SHARE_DEAD_LETTER_EXPIRED))
+                        .sorted()
+                        .toList();
     }
 }

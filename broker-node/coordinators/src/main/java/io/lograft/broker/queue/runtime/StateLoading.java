@@ -12,10 +12,13 @@ import io.lograft.proto.v1.AskAboutQueueResponse;
 import io.lograft.proto.v1.QueueHeadValue;
 import io.lograft.proto.v1.QueueLoad;
 import io.lograft.proto.v1.QueuePagesRead;
+import io.lograft.proto.v1.QueueTopicNames;
+import io.lograft.proto.v1.QueueTopicValue;
 import io.lograft.proto.v1.QueueWrite;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -94,8 +97,43 @@ final class StateLoading {
         } else if (starts) {
             start();
         } else {
-            term.absent();
+            foresee();
         }
+    }
+
+    /** Finds where the queue will start, so that its lag counts before a worker comes. Stores nothing. */
+    private void foresee() {
+        AskAboutQueueRequest topics = QueueMessages.about(term.queue)
+                .setForget(QueueTopicNames.getDefaultInstance())
+                .build();
+        ask(
+                topics,
+                deadlineMs(),
+                answer -> Optional.ofNullable(answer.getTopicsMap()
+                                .get(term.partition.topicPartition().topic()))
+                        .map(this::firstPosition)
+                        .filter(position -> !(position instanceof OffsetQuestion.Position.Latest))
+                        .ifPresentOrElse(
+                                position -> find(
+                                        position,
+                                        deadlineMs(),
+                                        offset -> term.absent(
+                                                OptionalLong.of(offset == OffsetFinding.NONE ? endOffset : offset))),
+                                () -> term.absent(OptionalLong.empty())));
+    }
+
+    private boolean isAddedAfter(QueueTopicValue firstSeen) {
+        PartitionId id = term.partition.id();
+        return !firstSeen.getTopicId().equals(QueueMessages.bytes(id.topic()))
+                || id.partition() >= firstSeen.getPartitionCount();
+    }
+
+    private OffsetQuestion.Position firstPosition(QueueTopicValue firstSeen) {
+        return isAddedAfter(firstSeen)
+                ? new OffsetQuestion.Position.Earliest()
+                : term.context
+                        .settings()
+                        .start(term.image(), term.queue, term.loop.clock().wallMs());
     }
 
     private void resume() {
@@ -126,15 +164,9 @@ final class StateLoading {
         }
         ask(enrolment.get(), deadlineMs(), answer -> {
             PartitionId id = term.partition.id();
-            boolean isAddedLater = !answer.getFirstSeen().getTopicId().equals(QueueMessages.bytes(id.topic()))
-                    || id.partition() >= answer.getFirstSeen().getPartitionCount();
-            OffsetQuestion.Position position = isAddedLater
-                    ? new OffsetQuestion.Position.Earliest()
-                    : term.context
-                            .settings()
-                            .start(term.image(), term.queue, term.loop.clock().wallMs());
+            OffsetQuestion.Position position = firstPosition(answer.getFirstSeen());
             // A partition that is added to a topic is no new topic. A recreated topic is one, and has a partition 0.
-            CompletableFuture<Void> announced = id.partition() > 0 && isAddedLater
+            CompletableFuture<Void> announced = id.partition() > 0 && isAddedAfter(answer.getFirstSeen())
                     ? CompletableFuture.completedFuture(null)
                     : term.context
                             .additions()

@@ -5,6 +5,7 @@ import io.lograft.access.Resource;
 import io.lograft.broker.access.Caller;
 import io.lograft.broker.service.SettingChange;
 import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.QueueSettingTable;
 import io.lograft.model.ErrorCode;
@@ -17,16 +18,19 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Stands before each change of a group's settings, in both protocols. The broker copies a queue's records into its
  * dead-letter topic, so a user who chooses that topic must be allowed to do the same: read the queue's topics, and write to
- * it. Safe for use by several threads.
+ * it. That user is stored with the choice, and must also be allowed to read the topics that the queue gains later.
+ * Safe for use by several threads.
  */
 public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues) {
     private static final String TOPIC_KEY = QueueSettingTable.SHARE_DEAD_LETTER_TOPIC.key();
     private static final String COPY_KEY = QueueSettingTable.SHARE_DEAD_LETTER_COPY.key();
+    private static final String CHOOSER_KEY = QueueSettingTable.SHARE_DEAD_LETTER_CHOOSER.key();
 
     /**
      * A change of a group's settings.
@@ -42,7 +46,8 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
 
     /** Takes the change to the controller. */
     public interface Submission {
-        CompletableFuture<CommandReply> submit(boolean isValidateOnly);
+        CompletableFuture<CommandReply> submit(
+                Map<String, String> set, Collection<String> removed, boolean isValidateOnly);
     }
 
     /** Checks the change, prepares the dead-letter topic, and submits the change. Without a caller no rights are checked. */
@@ -50,6 +55,11 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
         SettingsOwner owner = SettingsOwner.group(change.queue());
         Map<String, String> before = topics.image().get().settings(owner);
         SettingChange plain = SettingChange.of(owner, change.set(), change.removed());
+        Optional<Caller> user = caller.filter(one -> !one.identity().isBroker());
+        if (user.isPresent()) {
+            plain.set().remove(CHOOSER_KEY);
+            plain.removed().remove(CHOOSER_KEY);
+        }
         Map<String, String> after = new HashMap<>(before);
         after.keySet().removeAll(plain.removed());
         after.putAll(plain.set());
@@ -57,16 +67,41 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
         boolean startsCopying =
                 !QueueSettingTable.SHARE_DEAD_LETTER_COPY.ofGroup(before).orElse(true)
                         && !before.get(COPY_KEY).equals(after.get(COPY_KEY));
+        if (name.isEmpty()) {
+            plain.removed().add(CHOOSER_KEY);
+        }
         if (name.isEmpty() || !(startsCopying || plain.set().containsKey(TOPIC_KEY))) {
-            return submission.submit(change.isValidateOnly());
+            return submission.submit(plain.set(), plain.removed(), change.isValidateOnly());
         }
         // Tools send all settings again when they change one.
         boolean isChoice = startsCopying
                 || !name.equals(before.get(TOPIC_KEY))
                 || !change.newTopics().isEmpty();
         return then(
-                then(submission.submit(true), () -> prepare(caller, change, name, isChoice)),
-                () -> submission.submit(change.isValidateOnly()));
+                submission.submit(plain.set(), plain.removed(), true),
+                () -> withSources(
+                        change,
+                        sources -> then(prepare(caller, change, name, sources, isChoice), () -> {
+                            user.filter(one -> one.may(Operation.WRITE, Resource.topic(name))
+                                            && (isChoice || mayReadAll(one, sources)))
+                                    .ifPresent(chooser -> sign(plain, chooser));
+                            return submission.submit(plain.set(), plain.removed(), change.isValidateOnly());
+                        })));
+    }
+
+    private static boolean mayReadAll(Caller user, Collection<String> sources) {
+        return !sources.isEmpty()
+                && sources.stream().allMatch(topic -> user.may(Operation.READ, Resource.topic(topic)));
+    }
+
+    /** A choice that needed no rights has no chooser. */
+    private void sign(SettingChange change, Caller chooser) {
+        if (chooser.gatekeeper().isEnforcing()
+                && topics.image().get().metadataVersion() >= MetadataVersion.BROKER_HEALTH) {
+            change.set().put(CHOOSER_KEY, chooser.identity().text());
+        } else {
+            change.removed().add(CHOOSER_KEY);
+        }
     }
 
     private static CompletableFuture<CommandReply> then(
@@ -74,23 +109,26 @@ public record DeadLetterGuard(DeadLetterTopics topics, QueueCoordination queues)
         return first.thenCompose(reply -> reply.isOk() ? next.get() : first);
     }
 
-    private CompletableFuture<CommandReply> prepare(
-            Optional<Caller> caller, Change change, String name, boolean isChoice) {
+    private CompletableFuture<CommandReply> withSources(
+            Change change, Function<SortedSet<String>, CompletableFuture<CommandReply>> next) {
         return queues.topics(change.queue()).thenCompose(known -> {
             if (known.error() != ErrorCode.NONE) {
                 return CompletableFuture.completedFuture(CommandReply.refused(known.error(), known.message()));
             }
             SortedSet<String> sources = new TreeSet<>(known.topics());
             sources.addAll(change.newTopics());
-            boolean isMissing = topics.image().get().topic(name).isEmpty();
-            return caller.filter(any -> isChoice || isMissing)
-                    .flatMap(user -> refusal(user, change.queue(), sources, name)
-                            .or(() -> isMissing
-                                    ? user.refusal(Operation.CREATE, Resource.topic(name))
-                                    : Optional.empty()))
-                    .map(why -> CompletableFuture.completedFuture(CommandReply.refused(why.code(), why.message())))
-                    .orElseGet(() -> topics.prepare(change.queue(), name, sources, change.isValidateOnly()));
+            return next.apply(sources);
         });
+    }
+
+    private CompletableFuture<CommandReply> prepare(
+            Optional<Caller> caller, Change change, String name, SortedSet<String> sources, boolean isChoice) {
+        boolean isMissing = topics.image().get().topic(name).isEmpty();
+        return caller.filter(any -> isChoice || isMissing)
+                .flatMap(user -> refusal(user, change.queue(), sources, name)
+                        .or(() -> isMissing ? user.refusal(Operation.CREATE, Resource.topic(name)) : Optional.empty()))
+                .map(why -> CompletableFuture.completedFuture(CommandReply.refused(why.code(), why.message())))
+                .orElseGet(() -> topics.prepare(change.queue(), name, sources, change.isValidateOnly()));
     }
 
     /** The topics of a queue that has none yet are not known, so only a user who may be its worker chooses for it. */

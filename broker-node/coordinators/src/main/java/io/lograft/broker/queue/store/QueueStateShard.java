@@ -25,6 +25,7 @@ import io.lograft.proto.v1.QueueWrite;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,12 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
 
         /** Tells the leader that this state exists. The message may be lost. */
         void remind(QueueLogKey key);
+
+        /** The same for all partitions of a queue's topic, also those without state. */
+        void remindOfTopic(String queue, String topic);
+
+        /** Changes when the topic is recreated, or gets a partition or a leader. */
+        long stampOf(String topic);
     }
 
     /**
@@ -75,6 +82,9 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
     private final PartitionLeaders leaders;
     private long remindAtMs;
     private long remindAllAtMs;
+
+    /** Of the queues' topics, at the last reminder. */
+    private Map<String, Long> stamps = Map.of();
 
     public QueueStateShard(Deletions deletions, PartitionLeaders leaders) {
         this.deletions = deletions;
@@ -319,6 +329,7 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
         }
         return AskAboutQueueResponse.newBuilder()
                 .addAllTopicNames(stored.topics(queue).keySet())
+                .putAllTopics(stored.topics(queue))
                 .build();
     }
 
@@ -391,6 +402,15 @@ public final class QueueStateShard implements ShardCore<AskAboutQueueRequest, As
                 leaders.remind(key);
             }
         });
+        Map<String, Long> before = stamps;
+        stamps = new HashMap<>();
+        for (String queue : stored.queuesWithTopics()) {
+            for (String topic : stored.topics(queue).keySet()) {
+                if (!stamps.computeIfAbsent(topic, leaders::stampOf).equals(before.get(topic)) || isForAll) {
+                    leaders.remindOfTopic(queue, topic);
+                }
+            }
+        }
     }
 
     @Override

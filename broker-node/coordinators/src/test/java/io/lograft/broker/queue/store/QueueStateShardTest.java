@@ -46,6 +46,16 @@ final class QueueStateShardTest {
         public void remind(QueueLogKey key) {
             reminderCount++;
         }
+
+        @Override
+        public void remindOfTopic(String queue, String topic) {
+            reminderCount++;
+        }
+
+        @Override
+        public long stampOf(String topic) {
+            return epoch;
+        }
     }
 
     private final class Turn implements ShardTurn<AskAboutQueueResponse> {

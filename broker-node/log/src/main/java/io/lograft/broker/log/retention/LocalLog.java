@@ -12,6 +12,7 @@ import java.util.List;
  * @param segments the oldest first, at least one
  * @param wantedStartOffset clients wait for the deletion of the records below it
  * @param isClockSound false if nothing may be deleted for its age
+ * @param heldFrom retention keeps the records from this offset on, because a queue may still need them
  */
 public record LocalLog(
         long startOffset,
@@ -22,7 +23,8 @@ public record LocalLog(
         long wantedStartOffset,
         CleanupConfig cleanup,
         TierConfig tier,
-        boolean isClockSound) {
+        boolean isClockSound,
+        long heldFrom) {
 
     public long sizeBytes() {
         return segments.stream().mapToLong(RetainedSegment::sizeBytes).sum();

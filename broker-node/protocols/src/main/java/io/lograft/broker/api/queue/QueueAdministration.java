@@ -104,8 +104,8 @@ record QueueAdministration(
                 .change(
                         caller,
                         change,
-                        isValidateOnly -> controller.submit(
-                                alteration(change.queue(), change.set(), change.removed(), isValidateOnly)))
+                        (set, removed, isValidateOnly) ->
+                                controller.submit(alteration(change.queue(), set, removed, isValidateOnly)))
                 .thenAccept(reply -> check(reply.error(), reply.message()));
     }
 

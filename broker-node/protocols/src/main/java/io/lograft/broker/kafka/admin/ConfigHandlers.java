@@ -256,7 +256,8 @@ public final class ConfigHandlers {
             return deadLetters.change(
                     Optional.of(call.caller()),
                     new DeadLetterGuard.Change(name, set, removed, List.of(), validateOnly),
-                    isValidateOnly -> others.alter(SettingsOwner.group(name), set, removed, isValidateOnly));
+                    (values, keys, isValidateOnly) ->
+                            others.alter(SettingsOwner.group(name), values, keys, isValidateOnly));
         }
         return owner(type, name)
                 .map(owner -> others.alter(owner, set, removed, validateOnly))

@@ -112,6 +112,10 @@ final class RemoteLogRuntime {
                     new Manifest.Topic(
                             topic.name(), topic.partitions().size(), topic.replicationFactor(), topic.ownSettings()),
                     context.loop().clock().wallMs()));
+            core.expiredBelow()
+                    .ifPresent(offset -> partition
+                            .replica()
+                            .ifPresent(replica -> replica.retentionHold().expiredBelow(offset)));
         }
     }
 

@@ -94,8 +94,9 @@ public final class PartitionRuntime {
         peerEffects = new PeerEffects(context, this::leadsIn);
         driver.offloadBy(new BlockingEffects(log, loop));
         transactionEffects = new TransactionEffects(context, requests, this::deliver);
-        remote = new RemotePart(context, replica, requests, flushes);
+
         retention = new RetentionCheck(context, spec.log().cleanup(), turns.retention());
+        remote = new RemotePart(context, replica, requests, flushes, retention);
         storage = new ReplicaStorage(context, replica, flushes, retention);
         queries = new ReplicaQueries(context, replica, this::isStopped);
         timer = new ReplicaTimer(context, replica);
@@ -259,6 +260,16 @@ public final class PartitionRuntime {
     /** Has a leader drop the committed records below an offset, also from remote storage. Any thread. */
     public void advanceStart(long offset) {
         context.loop().execute(() -> remote.advanceStart(offset));
+    }
+
+    /** Makes retention ask before it deletes. Any thread. */
+    public void holdRetention(RetentionHold hold) {
+        retention.hold = hold;
+    }
+
+    /** Any thread. */
+    public RetentionHold retentionHold() {
+        return retention.hold;
     }
 
     /** Sends an event to the replica. Any thread. */

@@ -51,6 +51,7 @@ public final class RemotePart {
     private final PartitionReplica replica;
     private final OpenRequests requests;
     private final FlushDriver flushes;
+    private final RetentionCheck retention;
     private final List<WaitingDeletion> deletions = new ArrayList<>(0);
     private volatile RemoteSpec spec = RemoteSpec.NONE;
     private volatile OffsetGaps gaps = OffsetGaps.NONE;
@@ -68,7 +69,13 @@ public final class RemotePart {
     /** The greatest offset of {@link #advanceStart} in this leadership. */
     private long wantedStartOffset;
 
-    RemotePart(ReplicaContext partition, PartitionReplica replica, OpenRequests requests, FlushDriver flushes) {
+    RemotePart(
+            ReplicaContext partition,
+            PartitionReplica replica,
+            OpenRequests requests,
+            FlushDriver flushes,
+            RetentionCheck retention) {
+        this.retention = retention;
         this.partition = partition;
         this.replica = replica;
         this.requests = requests;
@@ -274,7 +281,8 @@ public final class RemotePart {
                 deletions.stream().mapToLong(WaitingDeletion::beforeOffset).reduce(wantedStartOffset, Math::max),
                 cleanup,
                 spec.config(),
-                partition.turns().retention().isClockSound().getAsBoolean());
+                retention.isClockSound(),
+                retention.hold.heldFrom());
     }
 
     public long localStartOffset() {

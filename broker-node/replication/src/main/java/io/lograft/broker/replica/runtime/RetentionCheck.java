@@ -18,6 +18,9 @@ final class RetentionCheck {
     private RemoteSpec remote = RemoteSpec.NONE;
     private long nextLookMs;
 
+    /** Set by any thread. */
+    volatile RetentionHold hold = RetentionHold.NONE;
+
     RetentionCheck(ReplicaContext partition, CleanupConfig config, RetentionPace pace) {
         this.partition = partition;
         this.pace = pace;
@@ -56,6 +59,9 @@ final class RetentionCheck {
         nextLookMs = nowMs + pace.intervalMs();
         boolean isTiered = remote.isTiered(config);
         if (isTiered ? config.compacts() : !config.deletes()) {
+            if (!isTiered) {
+                hold.expiredBelow(0);
+            }
             return;
         }
         OptionalLong wallMs =
@@ -67,9 +73,20 @@ final class RetentionCheck {
                         remote.config().localRetention(config),
                         Math.min(replica.highWatermark(), log.remote().endOffset()),
                         wallMs)
-                : RetentionPolicy.logStart(log.retained(), config.retention(), replica.highWatermark(), wallMs);
+                : releasedStart(log, replica.highWatermark(), wallMs);
         if (start > log.logStartOffset()) {
             partition.on(new ReplicaEvent.RetentionDue(start));
         }
+    }
+
+    private long releasedStart(PartitionLog log, long highWatermark, OptionalLong wallMs) {
+        long expired = RetentionPolicy.logStart(log.retained(), config.retention(), highWatermark, wallMs);
+        hold.expiredBelow(expired);
+        long heldFrom = hold.heldFrom();
+        if (expired <= Math.max(heldFrom, log.logStartOffset())) {
+            return expired;
+        }
+        nextLookMs = partition.loop().clock().nowMs();
+        return RetentionPolicy.logStart(log.retained(), config.retention(), heldFrom, wallMs);
     }
 }

@@ -1,0 +1,38 @@
+package io.lograft.broker.queue.runtime;
+
+import io.lograft.broker.replica.runtime.PartitionRegistry;
+import io.lograft.broker.replica.runtime.PartitionRuntime;
+import io.lograft.metadata.image.ClusterImage;
+import java.util.List;
+
+/** Gives each replica of a user's topic a {@link QueueHold}. Safe for use by several threads. */
+final class QueueHolds implements PartitionRegistry.Watcher {
+    private record Known(long metadataIndex, List<String> queues) {}
+
+    private final QueueContext context;
+    private volatile Known known = new Known(-1, List.of());
+
+    QueueHolds(QueueContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void added(PartitionRuntime replica) {
+        if (replica.internalTopic().isEmpty()) {
+            replica.holdRetention(new QueueHold(context, replica, this::queues));
+        }
+    }
+
+    @Override
+    public void removed(PartitionRuntime replica) {}
+
+    private List<String> queues() {
+        ClusterImage image = context.image().get();
+        Known last = known;
+        if (last.metadataIndex() != image.index()) {
+            last = new Known(image.index(), context.settings().keepingExpired(image));
+            known = last;
+        }
+        return last.queues();
+    }
+}
