@@ -29,7 +29,11 @@ final class CliArchitectureTest {
     static final ArchRule MOST_COMMANDS_DO_NOT_KNOW_THE_BROKER = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "io.lograft.cli.broker", "io.lograft.cli.local", "io.lograft.cli.log", "io.lograft.cli.planning")
+                    "io.lograft.cli.broker",
+                    "io.lograft.cli.local",
+                    "io.lograft.cli.log",
+                    "io.lograft.cli.planning",
+                    "io.lograft.cli.migration.files")
             .should()
             .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.lograft.broker..")
                     .and(JavaClass.Predicates.resideOutsideOfPackages(
@@ -121,6 +125,8 @@ final class CliArchitectureTest {
             .resideInAnyPackage(
                     "io.lograft.cli.migration.files",
                     "io.lograft.model",
+                    "io.lograft.broker.log.io",
+                    "io.lograft.broker.log.journal",
                     "io.lograft.record",
                     "io.lograft.record.legacy",
                     "java..");

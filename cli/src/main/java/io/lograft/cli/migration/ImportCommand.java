@@ -86,7 +86,7 @@ final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--incomplete",
             description =
-                    "Import the rest if files are damaged or missing, transactions are open, or a journal may have more. Default: report them, and import nothing.")
+                    "Import the rest if files are damaged or missing, transactions are open, or a journal is lost. Default: report them, and import nothing.")
     private boolean isIncomplete;
 
     @Option(

@@ -144,7 +144,7 @@ final class KafkaSource implements AutoCloseable {
                 inspect(source);
                 // Each copy counts, because one that seems to be behind may be the longest with its journal.
                 live.stream()
-                        .filter(LogCopy::reliesOnJournal)
+                        .filter(LogCopy::lacksJournal)
                         .forEach(copy -> gaps.add(new Gap(name, copy.journalWarning())));
             }
         }

@@ -52,7 +52,7 @@ final class ImportSchemasCommand extends ClusterVerb {
 
     @Option(
             names = "--incomplete",
-            description = "With --from-logs, import even if the newest schemas may be only in the journal.")
+            description = "With --from-logs, import even if the newest schemas may be in a lost journal.")
     private boolean isIncomplete;
 
     @Option(

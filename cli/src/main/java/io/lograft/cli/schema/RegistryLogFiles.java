@@ -19,7 +19,7 @@ final class RegistryLogFiles {
 
     private RegistryLogFiles() {}
 
-    /** Refuses a log that relies on a journal, unless {@code mayBeIncomplete}. */
+    /** Refuses a log that lacks its journal, unless {@code mayBeIncomplete}. */
     static ForeignRegistry.Reading read(Path path, boolean mayBeIncomplete) throws IOException {
         try (KafkaLogDirectory directory = KafkaLogDirectory.open(path)) {
             LogCopy copy = directory.copies().stream()
@@ -27,7 +27,7 @@ final class RegistryLogFiles {
                     .findFirst()
                     .orElseThrow(() -> new CliFailure(
                             "UNKNOWN_TOPIC", path + " has no folder " + LOG + "; look for it on the other brokers"));
-            if (copy.reliesOnJournal() && !mayBeIncomplete) {
+            if (copy.lacksJournal() && !mayBeIncomplete) {
                 throw new CliFailure(
                         "STORAGE_ERROR",
                         copy.journalWarning() + ". Nothing was imported. --incomplete imports the rest, but the ids"
@@ -40,7 +40,7 @@ final class RegistryLogFiles {
                 }
             }
             return new ForeignRegistry.Reading(
-                    registry.transfer(), copy.reliesOnJournal() ? List.of(copy.journalWarning()) : List.of());
+                    registry.transfer(), copy.lacksJournal() ? List.of(copy.journalWarning()) : List.of());
         }
     }
 }

@@ -114,7 +114,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void aCopyThatReliesOnAJournalIsRefusedEvenIfAnotherOneIsLonger(@TempDir Path crashed) throws IOException {
+    void aCopyThatLacksItsJournalIsRefusedEvenIfAnotherOneIsLonger(@TempDir Path crashed) throws IOException {
         Path partition = Files.createDirectory(crashed.resolve("orders-0"));
         Files.write(partition.resolve("00000000000000000000.log"), batch(0, "old-0"));
         Files.createFile(partition.resolve(new JournalMark(0, new JournalId(7), 1).fileName()));
@@ -123,7 +123,7 @@ class ImportCommandTest {
         assertThat(printed)
                 .contains(
                         partition + " may lack records that only the journal has",
-                        "start and stop once",
+                        "missing or damaged",
                         "nothing was written");
 
         assertThat(run(crashed.toString(), "--allow-deletion", "--incomplete")).isOne();

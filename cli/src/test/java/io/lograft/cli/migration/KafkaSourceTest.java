@@ -4,10 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.broker.log.io.FileStore;
+import io.lograft.broker.log.io.LogFile;
+import io.lograft.broker.log.io.NioFileStore;
+import io.lograft.broker.log.journal.DirectoryJournals;
+import io.lograft.broker.log.journal.JournalEntry;
 import io.lograft.broker.log.journal.JournalId;
 import io.lograft.broker.log.journal.JournalMark;
+import io.lograft.broker.log.journal.JournalWrite;
+import io.lograft.broker.log.journal.LogJournal;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.migration.files.DamagedLogException;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -128,6 +137,31 @@ class KafkaSourceTest {
 
         try (KafkaSource source = KafkaSource.open(List.of(root.resolve("a"), root.resolve("b")))) {
             assertThat(partition(source).endOffset()).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void recordsThatOnlyTheJournalHasAreRead() throws IOException {
+        Path segment = segment("a", "orders-0", 0, batch(0), batch(5), batch(10));
+        int size = batch(0).length;
+        FileStore store = new NioFileStore(root.resolve("a"));
+        DirectoryJournals journals = new DirectoryJournals(store);
+        LogJournal journal = journals.begin(1 << 20).orElseThrow();
+        journal.create();
+        JournalMark mark = journal.newMark(0);
+        Files.createFile(segment.resolveSibling(mark.fileName()));
+        try (LogFile file = store.open("orders-0/" + segment.getFileName(), FileStore.OpenMode.READ)) {
+            PartitionId id = new PartitionId(new TopicId(1, 1), 0);
+            journal.write(List.of(new JournalWrite(
+                    new JournalEntry(id, mark.number(), size, (int) file.sizeBytes() - size, 15), file)));
+        }
+        journals.close();
+        // The power cut has left zeros in the place of the second batch's beginning, and nothing of the rest.
+        Files.write(segment, Arrays.copyOf(batch(0), size + 30));
+
+        try (KafkaSource source = KafkaSource.open(List.of(root.resolve("a")))) {
+            assertThat(source.gaps()).isEmpty();
+            assertThat(values(partition(source), 0, false)).hasSize(15);
         }
     }
 

@@ -78,12 +78,12 @@ class ImportSchemasCommandTest {
     }
 
     @Test
-    void aLogThatReliesOnAJournalIsImportedOnlyOnRequest() throws IOException {
+    void aLogThatLacksItsJournalIsImportedOnlyOnRequest() throws IOException {
         writeLog("__schemas-0");
         Files.createFile(unclaimed.resolve("__schemas-0").resolve(new JournalMark(0, new JournalId(7), 1).fileName()));
 
         assertThat(run()).isOne();
-        assertThat(printed).contains("only the journal has", "start and stop once", "--incomplete");
+        assertThat(printed).contains("only the journal has", "missing or damaged", "--incomplete");
         assertThat(imported).isEmpty();
 
         assertThat(run("--incomplete")).as(() -> printed).isZero();

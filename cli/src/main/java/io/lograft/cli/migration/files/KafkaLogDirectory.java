@@ -1,5 +1,6 @@
 package io.lograft.cli.migration.files;
 
+import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.io.Reader;
@@ -25,17 +26,16 @@ public final class KafkaLogDirectory implements AutoCloseable {
     private static final Pattern PARTITION = Pattern.compile("(?<topic>[a-zA-Z0-9._-]{1,249})-(?<number>\\d{1,9})");
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
 
-    /** As in the broker's {@code JournalMark}, which this package may not use. */
-    private static final String JOURNAL_MARK_SUFFIX = ".journaled";
-
     private final Path path;
     private final FileChannel lock;
     private final String clusterId;
+    private final SourceJournals journals;
     private final List<LogCopy> copies = new ArrayList<>();
 
     private KafkaLogDirectory(Path path, FileChannel lock) throws IOException {
         this.path = path;
         this.lock = lock;
+        this.journals = new SourceJournals(path);
         this.clusterId = properties(path.resolve("meta.properties")).getProperty("cluster.id", "");
     }
 
@@ -109,10 +109,10 @@ public final class KafkaLogDirectory implements AutoCloseable {
         }
     }
 
-    private static LogCopy copy(Path directory, TopicPartition partition, Map<TopicPartition, Long> starts)
+    private LogCopy copy(Path directory, TopicPartition partition, Map<TopicPartition, Long> starts)
             throws IOException {
         List<Path> segments;
-        boolean reliesOnJournal;
+        List<JournalMark> marks;
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> all = files.sorted().toList();
             for (Path file : all) {
@@ -121,11 +121,16 @@ public final class KafkaLogDirectory implements AutoCloseable {
                             file + " was left by a compaction that did not end; let Kafka start and stop once");
                 }
             }
-            reliesOnJournal = all.stream().anyMatch(file -> file.toString().endsWith(JOURNAL_MARK_SUFFIX));
+            marks = JournalMark.among(
+                    all.stream().map(file -> file.getFileName().toString()).toList());
             segments = all.stream()
                     .filter(file ->
                             SEGMENT.matcher(file.getFileName().toString()).matches())
                     .toList();
+        }
+        Map<Path, SegmentOverlay> overlays = new HashMap<>();
+        for (Path segment : segments) {
+            overlays.put(segment, journals.overlayOf(segment, marks));
         }
         long firstOffset = segments.isEmpty() ? 0 : LogCopy.baseOffset(segments.get(0));
         Properties metadata = properties(directory.resolve("partition.metadata"));
@@ -137,7 +142,8 @@ public final class KafkaLogDirectory implements AutoCloseable {
                 starts.getOrDefault(partition, firstOffset),
                 lastEpoch(directory),
                 metadata.containsKey("flush_mode"),
-                reliesOnJournal);
+                overlays,
+                !journals.areWholeFor(marks, segments));
     }
 
     /**
@@ -188,6 +194,7 @@ public final class KafkaLogDirectory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        journals.close();
         if (lock != null) {
             lock.close();
         }

@@ -2,7 +2,6 @@ package io.lograft.cli.migration.files;
 
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchWalker;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,6 +19,7 @@ final class KafkaSegmentFrames implements AutoCloseable {
 
     private final Path file;
     private final FileChannel channel;
+    private final SegmentOverlay overlay;
     private final BatchWalker<IOException> walker;
 
     /** Below it no frame may begin. */
@@ -33,10 +33,11 @@ final class KafkaSegmentFrames implements AutoCloseable {
      * @param firstOffset the least that the first frame may have
      * @param windowBytes read at once
      */
-    KafkaSegmentFrames(Path file, long firstOffset, int windowBytes) throws IOException {
+    KafkaSegmentFrames(Path file, SegmentOverlay overlay, long firstOffset, int windowBytes) throws IOException {
         this.file = file;
+        this.overlay = overlay;
         this.channel = FileChannel.open(file);
-        this.walker = new BatchWalker<>(this::read, this::damageAt, 0, channel.size(), windowBytes);
+        this.walker = new BatchWalker<>(this::read, this::damageAt, 0, overlay.sizeBytes(channel), windowBytes);
         this.nextOffset = firstOffset;
     }
 
@@ -110,8 +111,8 @@ final class KafkaSegmentFrames implements AutoCloseable {
     private int read(ByteBuffer target, long position) throws IOException {
         int count = target.remaining();
         while (target.hasRemaining()) {
-            if (channel.read(target, position + count - target.remaining()) < 0) {
-                throw new EOFException(file + " became shorter while it was read");
+            if (overlay.read(channel, target, position + count - target.remaining()) <= 0) {
+                throw damaged("the file ends at position " + (position + count - target.remaining()));
             }
         }
         return count;

@@ -3,6 +3,7 @@ package io.lograft.cli.migration.files;
 import io.lograft.model.TopicPartition;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One broker's copy of a partition.
@@ -12,7 +13,8 @@ import java.util.List;
  * @param logStart the first offset that is kept; the first segment may begin below, and with tiered storage above
  * @param lastEpoch epoch of the last leader, -1 where it is not known
  * @param isOfLograft its files do not tell whether remote storage has records below {@code logStart}
- * @param reliesOnJournal the copy is of a Lograft that did not stop cleanly, so its segments may lack the newest records
+ * @param overlays for each segment. They can be read while the log directory is open
+ * @param lacksJournal the copy is of a Lograft that did not stop cleanly, and its journal is missing or damaged
  */
 public record LogCopy(
         Path directory,
@@ -22,7 +24,8 @@ public record LogCopy(
         long logStart,
         int lastEpoch,
         boolean isOfLograft,
-        boolean reliesOnJournal) {
+        Map<Path, SegmentOverlay> overlays,
+        boolean lacksJournal) {
 
     public LogCopy {
         segments = List.copyOf(segments);
@@ -33,10 +36,10 @@ public record LogCopy(
         return segments.isEmpty() ? logStart : Math.max(logStart, baseOffset(segments.get(0)));
     }
 
-    /** The warning for a copy that relies on a journal, with its cure. */
+    /** The warning for a copy that lacks its journal, with its cure. */
     public String journalWarning() {
-        return directory + " may lack records that only the journal has, because its broker did not stop cleanly. Let"
-                + " that broker start and stop once; \"lograft log dump --verify\" shows whether any are missing";
+        return directory + " may lack records that only the journal has, and that is missing or damaged."
+                + " Copy the whole log directory, or use another broker's";
     }
 
     /** The first offset that a segment may have, which its name tells. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads the batches of a copy in the order of their offsets, with their checksums checked. Messages of formats 0 and 1
@@ -20,6 +21,7 @@ public final class LogCopyReader implements AutoCloseable {
     private static final int CONVERTED_BYTES = 64 << 10;
 
     private final Deque<Path> segments;
+    private final Map<Path, SegmentOverlay> overlays;
     private final long fromOffset;
     private final boolean isSnapshot;
     private final LegacyConverter converter = new LegacyConverter(CONVERTED_BYTES, 0);
@@ -30,8 +32,10 @@ public final class LogCopyReader implements AutoCloseable {
     /** The damage that follows the converted batches; null for none. */
     private DamagedLogException fault;
 
-    private LogCopyReader(List<Path> segments, long fromOffset, boolean isSnapshot) {
+    private LogCopyReader(
+            List<Path> segments, Map<Path, SegmentOverlay> overlays, long fromOffset, boolean isSnapshot) {
         this.segments = new ArrayDeque<>(segments);
+        this.overlays = overlays;
         this.fromOffset = fromOffset;
         this.isSnapshot = isSnapshot;
     }
@@ -43,12 +47,12 @@ public final class LogCopyReader implements AutoCloseable {
         for (int i = 0; i < segments.size(); i++) {
             first = LogCopy.baseOffset(segments.get(i)) <= fromOffset ? i : first;
         }
-        return new LogCopyReader(segments.subList(first, segments.size()), fromOffset, false);
+        return new LogCopyReader(segments.subList(first, segments.size()), copy.overlays(), fromOffset, false);
     }
 
     /** Reads a snapshot of Kafka's metadata, which is a file of batches with offsets of their own. */
     static LogCopyReader ofSnapshot(Path file) {
-        return new LogCopyReader(List.of(file), 0, true);
+        return new LogCopyReader(List.of(file), Map.of(file, SegmentOverlay.NONE), 0, true);
     }
 
     /** The next batch, null at the end. Throws {@link DamagedLogException} where the next one cannot be read. */
@@ -83,7 +87,8 @@ public final class LogCopyReader implements AutoCloseable {
                 return false;
             }
             Path next = segments.poll();
-            frames = new KafkaSegmentFrames(next, isSnapshot ? 0 : LogCopy.baseOffset(next), WINDOW_BYTES);
+            frames = new KafkaSegmentFrames(
+                    next, overlays.get(next), isSnapshot ? 0 : LogCopy.baseOffset(next), WINDOW_BYTES);
         }
         return true;
     }

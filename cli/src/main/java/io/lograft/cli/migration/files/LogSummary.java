@@ -36,7 +36,7 @@ public record LogSummary(
         DamagedLogException damage = null;
         for (Path segment : copy.segments()) {
             try {
-                scan.segment(segment);
+                scan.segment(segment, copy.overlays().get(segment));
             } catch (DamagedLogException e) {
                 damage = damage == null ? e : damage;
             }
@@ -62,10 +62,10 @@ public record LogSummary(
             this.logStart = logStart;
         }
 
-        private void segment(Path segment) throws IOException {
+        private void segment(Path segment, SegmentOverlay overlay) throws IOException {
             endOffset = Math.max(endOffset, LogCopy.baseOffset(segment));
             try (KafkaSegmentFrames frames =
-                    new KafkaSegmentFrames(segment, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
+                    new KafkaSegmentFrames(segment, overlay, LogCopy.baseOffset(segment), WINDOW_BYTES)) {
                 while (frames.advance()) {
                     if (frames.isOldFormat()) {
                         recordCount++;

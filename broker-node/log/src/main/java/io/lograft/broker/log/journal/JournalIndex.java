@@ -3,6 +3,7 @@ package io.lograft.broker.log.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public final class JournalIndex {
         return new JournalIndex(Map.of(), Optional.of(damage), JournalGaps.unknown());
     }
 
-    static JournalIndex read(JournalId id, JournalContents.Source file, long sizeBytes) throws IOException {
+    public static JournalIndex read(JournalId id, JournalContents.Source file, long sizeBytes) throws IOException {
         JournalContents contents = JournalContents.read(id, file, sizeBytes);
         if (contents.blocks().isEmpty()) {
             return damaged(contents.damage().orElse("it has no whole block"));
@@ -69,6 +70,21 @@ public final class JournalIndex {
 
     OptionalLong missingEndOf(JournalMark mark) {
         return gaps.missingEndOf(mark);
+    }
+
+    /** False if damage may have taken entries of this mark. */
+    public boolean isWholeFor(JournalMark mark) {
+        return damageOf(mark).isEmpty() && missingEndOf(mark).isEmpty();
+    }
+
+    /** The entries of a mark, by the position of their batches in the journal. */
+    public Map<Long, JournalEntry> entriesOf(JournalMark mark, JournalContents.Source file) throws IOException {
+        Map<Long, JournalEntry> entries = new LinkedHashMap<>();
+        for (int position : positions.getOrDefault(mark.number(), new int[0])) {
+            JournalEntry entry = JournalEntry.read(JournalContents.bytes(file, position, JournalEntry.HEADER_BYTES));
+            entries.put((long) position + JournalEntry.HEADER_BYTES, entry);
+        }
+        return entries;
     }
 
     boolean hasEntries(JournalMark mark) {

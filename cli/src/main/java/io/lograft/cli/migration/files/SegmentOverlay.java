@@ -1,0 +1,45 @@
+package io.lograft.cli.migration.files;
+
+import io.lograft.broker.log.io.ReadOnlyFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The bytes of a segment that are read from a journal, because the segment's file may lack them. */
+public final class SegmentOverlay {
+    static final SegmentOverlay NONE = new SegmentOverlay(new TreeMap<>());
+
+    record Run(ReadOnlyFiles.ReadOnlyFile journal, long journalPosition, int sizeBytes) {}
+
+    /** By their position in the segment. */
+    private final NavigableMap<Long, Run> runs;
+
+    SegmentOverlay(NavigableMap<Long, Run> runs) {
+        this.runs = runs;
+    }
+
+    long sizeBytes(FileChannel segment) throws IOException {
+        return Math.max(
+                segment.size(),
+                runs.isEmpty()
+                        ? 0
+                        : runs.lastKey() + runs.lastEntry().getValue().sizeBytes());
+    }
+
+    /** Reads some bytes of the segment at a position. Returns their count, which is not positive if there are none. */
+    int read(FileChannel segment, ByteBuffer target, long position) throws IOException {
+        Map.Entry<Long, Run> last = runs.floorEntry(position);
+        long runEnd = last == null ? 0 : last.getKey() + last.getValue().sizeBytes();
+        long end = position < runEnd ? runEnd : Objects.requireNonNullElse(runs.higherKey(position), Long.MAX_VALUE);
+        ByteBuffer part = target.slice(target.position(), (int) Math.min(target.remaining(), end - position));
+        int count = position < runEnd
+                ? last.getValue().journal().read(part, last.getValue().journalPosition() + position - last.getKey())
+                : segment.read(part, position);
+        target.position(target.position() + part.position());
+        return count;
+    }
+}

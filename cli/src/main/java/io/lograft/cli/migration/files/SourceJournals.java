@@ -1,0 +1,81 @@
+package io.lograft.cli.migration.files;
+
+import io.lograft.broker.log.io.ReadOnlyFiles;
+import io.lograft.broker.log.journal.JournalId;
+import io.lograft.broker.log.journal.JournalIndex;
+import io.lograft.broker.log.journal.JournalMark;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The journals that a Lograft has left in a log directory because it did not stop cleanly. They are only read. */
+final class SourceJournals implements Closeable {
+    private record Opened(ReadOnlyFiles.ReadOnlyFile file, JournalIndex index) {}
+
+    private final Path directory;
+    private final Map<JournalId, Optional<Opened>> journals = new HashMap<>();
+
+    SourceJournals(Path directory) {
+        this.directory = directory;
+    }
+
+    /** What the journals have of a segment, by the marks in its partition's directory. */
+    SegmentOverlay overlayOf(Path segment, List<JournalMark> marks) throws IOException {
+        NavigableMap<Long, SegmentOverlay.Run> runs = new TreeMap<>();
+        for (JournalMark mark : marks) {
+            Optional<Opened> journal = open(mark.journal());
+            if (journal.isPresent() && mark.segmentBase() == LogCopy.baseOffset(segment)) {
+                ReadOnlyFiles.ReadOnlyFile file = journal.get().file();
+                journal.get()
+                        .index()
+                        .entriesOf(mark, file::read)
+                        .forEach((at, entry) ->
+                                runs.put((long) entry.position(), new SegmentOverlay.Run(file, at, entry.sizeBytes())));
+            }
+        }
+        return new SegmentOverlay(runs);
+    }
+
+    /** False if a journal or a segment that the marks name is missing, or if damage may have taken their entries. */
+    boolean areWholeFor(List<JournalMark> marks, List<Path> segments) throws IOException {
+        for (JournalMark mark : marks) {
+            if (open(mark.journal())
+                            .filter(journal -> journal.index().isWholeFor(mark))
+                            .isEmpty()
+                    || segments.stream().allMatch(segment -> LogCopy.baseOffset(segment) < mark.segmentBase())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Optional<Opened> open(JournalId id) throws IOException {
+        if (!journals.containsKey(id)) {
+            Optional<ReadOnlyFiles.ReadOnlyFile> file =
+                    ReadOnlyFiles.open(directory.resolve(id.fileName()).toString());
+            journals.put(
+                    id,
+                    file.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(new Opened(
+                                    file.get(),
+                                    JournalIndex.read(
+                                            id, file.get()::read, file.get().sizeBytes()))));
+        }
+        return journals.get(id);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Opened journal :
+                journals.values().stream().flatMap(Optional::stream).toList()) {
+            journal.file().close();
+        }
+    }
+}
