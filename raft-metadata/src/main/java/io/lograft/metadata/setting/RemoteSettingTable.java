@@ -28,6 +28,12 @@ public final class RemoteSettingTable {
                             "https://HOST[:PORT] or http://HOST[:PORT], with no underscore in HOST"))
             .described("The address of a store other than Amazon S3.");
 
+    public static final Setting<String> REMOTE_PROXY = ROWS.broker(
+                    "remote.storage.proxy",
+                    matching(
+                            "http://(([A-Za-z0-9-]+\\.)*[A-Za-z0-9-]+|\\[[0-9A-Fa-f:.]+]):\\d{1,5}",
+                            "http://HOST:PORT"))
+            .described("The HTTP proxy for requests to the store and to STS. HTTPS_PROXY is not read.");
     public static final Setting<String> REMOTE_ADDRESSING = ROWS.broker(
                     "remote.storage.addressing", matching("path|virtual", "path or virtual"))
             .described(

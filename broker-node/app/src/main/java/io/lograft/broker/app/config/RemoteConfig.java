@@ -34,7 +34,8 @@ public record RemoteConfig(
                 values.optional(RemoteSettingTable.REMOTE_ENDPOINT),
                 values.optional(RemoteSettingTable.REMOTE_REGION),
                 values.optional(RemoteSettingTable.REMOTE_CREDENTIALS),
-                values.optional(RemoteSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")));
+                values.optional(RemoteSettingTable.REMOTE_ADDRESSING).equals(Optional.of("virtual")),
+                values.optional(RemoteSettingTable.REMOTE_PROXY));
         Optional<String> fault = url.flatMap(s3::faultWith);
         if (fault.isPresent()) {
             throw new ConfigException(fault.get());

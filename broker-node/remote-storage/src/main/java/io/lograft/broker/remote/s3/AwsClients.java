@@ -42,13 +42,14 @@ final class AwsClients {
 
     private AwsClients() {}
 
-    static SdkHttpClient http() {
+    static SdkHttpClient http(Optional<String> proxy) {
         return Apache5HttpClient.builder()
                 .maxConnections(CONNECTIONS_MAX)
                 .connectionTimeout(CONNECT_MAX)
                 .socketTimeout(CALL_MAX)
                 .connectionMaxIdleTime(IDLE_MAX)
                 .proxyConfiguration(ProxyConfiguration.builder()
+                        .endpoint(proxy.map(URI::create).orElse(null))
                         .useEnvironmentVariableValues(false)
                         .useSystemPropertyValues(false)
                         .build())

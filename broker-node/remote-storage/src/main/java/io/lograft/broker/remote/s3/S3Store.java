@@ -70,7 +70,8 @@ public final class S3Store implements ObjectStore {
 
     /** Sends no request. The URL and the access must have passed {@link S3Access#faultWith}. */
     public static ObjectStore open(String url, S3Access access) {
-        return new S3Store(BucketAddress.at(url, access), System.getenv(), AwsClients.http(), AwsClients.CALL_MAX);
+        return new S3Store(
+                BucketAddress.at(url, access), System.getenv(), AwsClients.http(access.proxy()), AwsClients.CALL_MAX);
     }
 
     S3Store(BucketAddress bucket, Map<String, String> environment, SdkHttpClient http, Duration callMax) {

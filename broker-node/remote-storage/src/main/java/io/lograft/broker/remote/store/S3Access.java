@@ -13,15 +13,20 @@ import java.util.Optional;
  * @param region may be empty if there is an endpoint
  * @param credentials where the keys come from, never the keys themselves
  * @param isVirtualHosted whether requests to the endpoint name the bucket in the host name, and not in the path
+ * @param proxy empty to connect directly
  */
 public record S3Access(
-        Optional<String> endpoint, Optional<String> region, Optional<String> credentials, boolean isVirtualHosted) {
+        Optional<String> endpoint,
+        Optional<String> region,
+        Optional<String> credentials,
+        boolean isVirtualHosted,
+        Optional<String> proxy) {
     public static final String SCHEME = "s3://";
     public static final S3Access NONE = new S3Access(Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** With the bucket in the path. */
+    /** With the bucket in the path, and without a proxy. */
     public S3Access(Optional<String> endpoint, Optional<String> region, Optional<String> credentials) {
-        this(endpoint, region, credentials, false);
+        this(endpoint, region, credentials, false, Optional.empty());
     }
 
     /** Why the store at this URL cannot be opened, in one line. It repeats no value, as a wrong one may be a secret. */
@@ -30,6 +35,8 @@ public record S3Access(
                 .or(() -> fault(RemoteSettingTable.REMOTE_ENDPOINT, endpoint))
                 .or(() ->
                         endpoint.filter(S3Access::hasNoHost).map(wrong -> "remote.storage.endpoint has no valid host"))
+                .or(() -> fault(RemoteSettingTable.REMOTE_PROXY, proxy))
+                .or(() -> proxy.filter(S3Access::hasNoHost).map(wrong -> "remote.storage.proxy has no valid host"))
                 .or(() -> fault(RemoteSettingTable.REMOTE_REGION, region))
                 .or(() -> fault(RemoteSettingTable.REMOTE_CREDENTIALS, credentials))
                 .or(() -> url.startsWith(SCHEME) ? missingFor(url) : Optional.empty());

@@ -55,7 +55,10 @@ final class CredentialSourceTest {
     private void open(String source) {
         S3Access access = new S3Access(Optional.of(s3.address()), Optional.empty(), Optional.of(source));
         store = new S3Store(
-                BucketAddress.at("s3://history", access), environment, AwsClients.http(), AwsClients.CALL_MAX);
+                BucketAddress.at("s3://history", access),
+                environment,
+                AwsClients.http(Optional.empty()),
+                AwsClients.CALL_MAX);
     }
 
     @AfterEach

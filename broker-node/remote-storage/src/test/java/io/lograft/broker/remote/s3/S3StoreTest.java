@@ -43,12 +43,15 @@ final class S3StoreTest {
     final StubServer stub = new StubServer();
 
     @RegisterExtension
+    final StubServer proxy = new StubServer();
+
+    @RegisterExtension
     final ChangedProperties properties = new ChangedProperties();
 
     private final List<ObjectStore> opened = new ArrayList<>();
 
     private ObjectStore store() {
-        return open(Optional.of(stub.address()), AwsClients.http(), AwsClients.CALL_MAX);
+        return open(Optional.of(stub.address()), AwsClients.http(Optional.empty()), AwsClients.CALL_MAX);
     }
 
     private ObjectStore open(Optional<String> endpoint, SdkHttpClient http, Duration callMax) {
@@ -226,7 +229,8 @@ final class S3StoreTest {
 
     @Test
     void aCallEndsIfTheStoreStalls() {
-        ObjectStore store = open(Optional.of(stub.address()), AwsClients.http(), Duration.ofMillis(500));
+        ObjectStore store =
+                open(Optional.of(stub.address()), AwsClients.http(Optional.empty()), Duration.ofMillis(500));
         stub.reacts(exchange -> {
             exchange.sendResponseHeaders(200, 100);
             exchange.getResponseBody().write(0);
@@ -282,7 +286,11 @@ final class S3StoreTest {
     void theBucketIsInThePathOrInTheHostName(boolean isVirtualHosted, String expected) {
         Unconnected http = new Unconnected();
         S3Access access = new S3Access(
-                Optional.of("https://store.test"), Optional.empty(), Optional.of("environment"), isVirtualHosted);
+                Optional.of("https://store.test"),
+                Optional.empty(),
+                Optional.of("environment"),
+                isVirtualHosted,
+                Optional.empty());
         opened.add(new S3Store(BucketAddress.at("s3://history", access), KEYS, http, AwsClients.CALL_MAX));
 
         assertThatThrownBy(() -> opened.getLast().get("a")).hasMessageContaining("the host is unknown");
@@ -310,5 +318,17 @@ final class S3StoreTest {
 
         @Override
         public void close() {}
+    }
+
+    @Test
+    void requestsGoThroughTheConfiguredProxy() throws StoreException {
+        proxy.answers(200, "", "ETag", "\"x\"");
+
+        open(Optional.of(stub.address()), AwsClients.http(Optional.of(proxy.address())), AwsClients.CALL_MAX)
+                .put("a", HELLO);
+
+        assertThat(proxy.requests)
+                .extracting(StubServer.Seen::line)
+                .containsExactly("PUT " + stub.address() + "/history/logs/a");
     }
 }
