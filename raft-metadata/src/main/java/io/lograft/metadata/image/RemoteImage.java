@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /** What the metadata know of remote storage. Immutable; may be read by any thread. */
@@ -72,6 +73,13 @@ public final class RemoteImage {
     /** The ids of the other clusters whose objects this one may delete. */
     public List<String> takenOver() {
         return origin.map(OriginRecord::takenOver).orElse(List.of());
+    }
+
+    /** The ids of the other clusters whose objects this one is known to read. */
+    public List<String> formerClusters() {
+        return Stream.concat(origin.map(OriginRecord::source).stream(), takenOver().stream())
+                .distinct()
+                .toList();
     }
 
     RemoteImage with(OriginRecord record) {

@@ -8,7 +8,6 @@ import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ObjectStore.Listed;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
-import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreRules;
@@ -202,10 +201,7 @@ record LogFinder(BucketReader bucket, ClusterImage saved, long wallMs) {
 
     /** If the cluster was itself restored, the partition's older objects are those of the clusters before it. */
     private CompletableFuture<List<Listed>> inheritedObjects(PartitionId id) {
-        List<String> formerClusters = Stream.concat(
-                        saved.remote().origin().map(OriginRecord::source).stream(), saved.remote().takenOver().stream())
-                .distinct()
-                .toList();
+        List<String> formerClusters = saved.remote().formerClusters();
         RemoteExtent known = saved.remote().log(id).extent();
         return Turns.each(formerClusters, 1, cluster -> bucket.store().listAll(RemoteKeys.ofPartition(cluster, id)))
                 .thenApply(lists -> lists.stream()

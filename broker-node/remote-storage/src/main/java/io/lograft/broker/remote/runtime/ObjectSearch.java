@@ -8,6 +8,7 @@ import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.metadata.command.RemoteExtent;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -26,11 +27,15 @@ final class ObjectSearch {
 
     private record Stored(ObjectStore.Listed listed, RemoteKeys.Name name) {}
 
+    private static final Comparator<Stored> OLDEST_FIRST = Comparator.comparing(
+            Stored::name,
+            Comparator.comparingLong(RemoteKeys.Name::number).thenComparingLong(RemoteKeys.Name::leaderEpoch));
+
     private final StoreCalls store;
     private final Downloads downloads;
     private final RemoteExtent extent;
 
-    /** The greatest base offset first, and of those the latest leader epoch. */
+    /** The greatest base offset first, and of those the latest leader epoch, and then this cluster's own. */
     private final Deque<Stored> candidates = new ArrayDeque<>();
 
     private final Map<Long, RemoteObject> pagesByEnd = new HashMap<>();
@@ -42,9 +47,33 @@ final class ObjectSearch {
         this.extent = extent;
     }
 
-    /** Fails unless the objects below the prefix have all offsets of the extent. */
-    CompletableFuture<List<RemoteObject>> run(String prefix) {
-        return store.listAll(prefix).thenCompose(this::note).thenCompose(done -> findBelow(extent.endOffset(), 0));
+    /**
+     * Fails unless the objects below the prefixes have all offsets of the extent.
+     *
+     * @param formerPrefixes of the clusters that this one was restored from
+     */
+    CompletableFuture<List<RemoteObject>> run(String prefix, List<String> formerPrefixes) {
+        CompletableFuture<Void> listed = store.listAll(prefix).thenCompose(this::note);
+        for (String former : formerPrefixes) {
+            listed = listed.thenCompose(before -> store.listAll(former))
+                    .thenCompose(
+                            keys -> note(keys.stream().filter(this::isInherited).toList()));
+        }
+        return listed.thenCompose(done -> {
+            List<Stored> sorted =
+                    candidates.stream().sorted(OLDEST_FIRST.reversed()).toList();
+            candidates.clear();
+            candidates.addAll(sorted);
+            return findBelow(extent.endOffset(), 0);
+        });
+    }
+
+    /** A former cluster may have run on. At the offsets that it uploaded then, this log has a later leader epoch. */
+    private boolean isInherited(ObjectStore.Listed listed) {
+        return RemoteKeys.parse(listed.key())
+                .filter(name -> name.kind().equals(RemoteKeys.OBJECT)
+                        && name.number() < extent.endOfEpoch((int) name.leaderEpoch()))
+                .isPresent();
     }
 
     private CompletableFuture<Void> note(List<ObjectStore.Listed> keys) {
@@ -54,7 +83,7 @@ final class ObjectSearch {
                     .filter(parsed -> parsed.isWhole() && parsed.number() < extent.endOffset())
                     .orElse(null);
             if (name != null && name.kind().equals(RemoteKeys.OBJECT)) {
-                candidates.addFirst(new Stored(listed, name));
+                candidates.add(new Stored(listed, name));
             } else if (name != null && name.kind().equals(RemoteKeys.PAGE) && name.number() > extent.startOffset()) {
                 // A page that holds the start may have been unfolded, and be about to be deleted.
                 done = done.thenCompose(before -> Downloads.unlessLost(page(listed.key())))

@@ -8,6 +8,7 @@ import io.lograft.broker.remote.RemoteLog;
 import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.Manifest;
 import io.lograft.broker.remote.format.ManifestCodec;
+import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.remote.store.WatchedStore;
@@ -166,8 +167,11 @@ final class RemoteLogRuntime {
     private CompletableFuture<RemoteEvent> findObjects(RemoteEffect.FindObjects find) {
         // The outcome of the search is news, even shortly after the warning about the manifest.
         warnAtMs = Long.MIN_VALUE;
+        List<String> formerPrefixes = context.image().get().remote().formerClusters().stream()
+                .map(cluster -> RemoteKeys.ofPartition(cluster, partition.id()))
+                .toList();
         return new ObjectSearch(context.store(), find.extent())
-                .run(find.prefix())
+                .run(find.prefix(), formerPrefixes)
                 .thenApply(entries -> {
                     LOG.warn("{}: the lost manifest is rebuilt from the objects in remote storage", partition.name());
                     return new RemoteEvent.ObjectsFound(entries);

@@ -502,6 +502,21 @@ final class LostClusterTest {
     }
 
     @Test
+    void theRestoredClusterRebuildsItsOwnManifestWhileTheOriginalRunsOn() {
+        run(from(URL));
+        upload(second, 10);
+        upload(original, 800);
+        second.store.objects.putAll(original.store.objects);
+        lose(key -> key.startsWith("second/") && (key.endsWith(".manifest") || key.endsWith(".page")));
+
+        second.reelect();
+        second.pass(30_000);
+
+        assertThat(second.objects()).isNotEmpty();
+        assertThat(second.readFrom(30)).hasSize(130).containsAll(range(30, 150));
+    }
+
+    @Test
     void aDamagedManifestIsRebuiltToo() {
         keys(second, "cluster/", ".manifest")
                 .forEach(key -> second.store.objects.get(key)[20]++);
