@@ -46,6 +46,7 @@ final class RemoteReadTest {
             ReadCursor cursor = broker.open(offset);
             assertThat(broker.drain(cursor)).isEmpty();
             assertThat(cursor.refusal().orElseThrow().code()).isEqualTo(ErrorCode.REMOTE_STORAGE_UNAVAILABLE);
+            assertThat(cursor.isAtLostObject()).isTrue();
             assertThat(cursor.refusal().orElseThrow().message()).contains(key);
         });
         assertThat(broker.readFrom(missing.nextOffset())).isEqualTo(range(missing.nextOffset(), 60));

@@ -239,7 +239,11 @@ final class Fetch {
                 .setHighWatermark(cursor.highWatermark())
                 .setLastStableOffset(cursor.lastStableOffset())
                 .setLogStartOffset(cursor.logStartOffset());
-        if (cursor.refusal().isPresent()) {
+        if (cursor.isAtLostObject() && position.bytes == 0) {
+            // Kafka answers the same. The fetch still waits, because clients repeat it without a pause.
+            position.answer.setErrorCode(
+                    KafkaErrors.code(ApiKeys.FETCH, ErrorCode.INTERNAL, call.version() >= TOPIC_IDS));
+        } else if (cursor.refusal().isPresent()) {
             FetchVerdict.Refused refused = cursor.refusal().get();
             position.answer.setLogStartOffset(Math.max(refused.logStartOffset(), cursor.logStartOffset()));
             refuse(position.answer, refused);

@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,18 @@ final class SlowFetchTest {
         assertThat(answer.errorCode()).isZero();
         assertThat(answer.highWatermark()).isEqualTo(4);
         assertThat(answer.records().sizeInBytes()).isZero();
+    }
+
+    @Test
+    void aLostObjectIsAnErrorAtTheEndOfTheWait() {
+        fetch(60_000);
+        source.lose();
+        broker.settle(client);
+        assertThat(client.outboundMessages()).isEmpty();
+
+        broker.send(client, SampleRequests.frame(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData()));
+
+        assertThat(answer().errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
     }
 
     private void fetch(int waitMs) {

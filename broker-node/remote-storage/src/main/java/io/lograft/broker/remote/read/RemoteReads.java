@@ -147,6 +147,11 @@ public final class RemoteReads implements ReadSource {
     }
 
     @Override
+    public boolean isLoss(Throwable failure) {
+        return StoreException.isLoss(failure);
+    }
+
+    @Override
     public void leave(PartitionRuntime partition, long offset) {
         if (offset < partition.log().logStartOffset()) {
             chunks.leave(spot(partition, offset));

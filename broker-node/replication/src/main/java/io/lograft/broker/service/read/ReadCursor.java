@@ -46,6 +46,8 @@ public final class ReadCursor implements AutoCloseable {
     private boolean isWatching;
     /** Such a cursor is counted among the follower's readers until it ends. */
     private boolean isAtFollower;
+
+    private boolean isAtLostObject;
     /** The replica's state at the last look. */
     private ReadView view = UNSEEN;
 
@@ -235,8 +237,14 @@ public final class ReadCursor implements AutoCloseable {
             phase = Phase.READING;
         } else {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            isAtLostObject = source.isLoss(cause);
             refuse(ErrorCode.REMOTE_STORAGE_UNAVAILABLE, name() + ": " + cause.getMessage());
         }
+    }
+
+    /** True if it is refused because its next records are missing from remote storage, or damaged there. */
+    public boolean isAtLostObject() {
+        return isAtLostObject;
     }
 
     /** Why nothing more can be read. */

@@ -69,6 +69,11 @@ public interface ReadSource {
         return Optional.empty();
     }
 
+    /** True if {@link #prepare} has failed because the records are missing or damaged, which waiting does not change. */
+    default boolean isLoss(Throwable failure) {
+        return false;
+    }
+
     /** A reader will not continue at this offset, so what was prepared for it may go. */
     default void leave(PartitionRuntime partition, long offset) {}
 }

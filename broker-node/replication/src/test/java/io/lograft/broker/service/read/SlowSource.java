@@ -4,6 +4,7 @@ import io.lograft.broker.log.CommittedRead;
 import io.lograft.broker.log.LogRead;
 import io.lograft.broker.log.ReadLimit;
 import io.lograft.broker.replica.runtime.PartitionRuntime;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -36,6 +37,15 @@ public final class SlowSource implements ReadSource {
             PartitionRuntime partition, long offset, ReadLimit limit, long end, IntFunction<ByteBuffer> memory)
             throws IOException {
         return LOCAL.readCommitted(partition, offset, limit, end, memory);
+    }
+
+    @Override
+    public boolean isLoss(Throwable failure) {
+        return failure instanceof FileNotFoundException;
+    }
+
+    public void lose() {
+        arrival.completeExceptionally(new FileNotFoundException("the object is missing"));
     }
 
     public void arrive() {
