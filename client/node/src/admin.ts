@@ -197,7 +197,7 @@ async function describeGroup(link: Link, name: string): Promise<GroupDescription
       .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
   const committed = named(offsets);
   const read = await findTopics(link, [...new Set(committed.map(({ topic }) => topic))], { includeLogState: true });
-  const ends = new Map(read.flatMap((topic) => topic.partitions.map((at) => [`${topic.name} ${at.partition}`, at.logState?.highWatermark])));
+  const ends = new Map(read.flatMap((topic) => topic.partitions.map((at) => [`${topic.name} ${at.partition}`, at])));
   return {
     name,
     state: group.state,
@@ -208,8 +208,8 @@ async function describeGroup(link: Link, name: string): Promise<GroupDescription
       partitions: named(owned).map(({ topic, partition }) => ({ topic, partition })),
     })),
     offsets: committed.map(({ topic, partition, offset }) => {
-      const end = ends.get(`${topic} ${partition}`);
-      return { topic, partition, committed: offset, lag: end === undefined ? null : Math.max(0, end - offset) };
+      const at = ends.get(`${topic} ${partition}`);
+      return { topic, partition, committed: offset, lag: at?.logState ? countBetween(offset, at.logState.highWatermark, at.offsetGaps) : null };
     }),
   };
 }
@@ -238,4 +238,10 @@ async function command(link: Link, request: CommandQueueRequest, topics: TopicDe
     all.push(...reports.map((report, i) => ({ ...report, ...partitions[i] })));
   }
   return all;
+}
+
+/** Leaves out the offsets that a restore or a failover has skipped. The bounds are the start and the end of each gap. */
+function countBetween(from: number, end: number, gapBounds: number[]): number {
+  const clamped = gapBounds.map((bound) => Math.min(Math.max(bound, from), end));
+  return clamped.reduce((count, bound, index) => count + (index % 2 === 0 ? bound : -bound), Math.max(0, end - from));
 }

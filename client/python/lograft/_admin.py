@@ -198,7 +198,7 @@ def _describe_group(link: Link, name: str) -> GroupDescription:
     names = {topic.topic_id: topic.name for topic in listed.topics}
     read = {names[at.topic_id] for at in committed if at.topic_id in names}
     ends = {
-        (topic.topic_id, each.partition): each.log_state.high_watermark
+        (topic.topic_id, each.partition): each
         for topic in _topics(link, read, with_offsets=True, may_be_missing=True)
         for each in topic.partitions
         if each.HasField("log_state")
@@ -206,7 +206,7 @@ def _describe_group(link: Link, name: str) -> GroupDescription:
 
     def offset(at: group_pb2.CommittedOffset) -> GroupOffset:
         end = ends.get((at.topic_id, at.partition))
-        return GroupOffset(names[at.topic_id], at.partition, at.offset, None if end is None else max(0, end - at.offset))
+        return GroupOffset(names[at.topic_id], at.partition, at.offset, None if end is None else _lag(at.offset, end))
 
     def member(found: group_pb2.MemberDescription) -> Member:
         owned = sorted((names[at.topic_id], at.partition) for at in found.owned if at.topic_id in names)
@@ -271,3 +271,10 @@ def _command(
             request.partitions.add(topic_id=topic.topic_id, partition=partition)
         reports += link.call("QueueService/CommandQueue", request, queue_pb2.CommandQueueResponse, _CALL_TIMEOUT).reports
     return [(topic.name, partition, report) for (topic, partition), report in zip(places, reports)]
+
+
+def _lag(offset: int, partition: metadata_pb2.PartitionDescription) -> int:
+    """Leaves out the offsets that a restore or a failover has skipped."""
+    end = partition.log_state.high_watermark
+    bounds = [min(max(bound, offset), end) for bound in partition.offset_gaps]
+    return max(0, end - offset) - sum(bounds[1::2]) + sum(bounds[::2])

@@ -4,6 +4,7 @@ import io.lograft.client.transport.Calls;
 import io.lograft.client.transport.WireFailures;
 import io.lograft.model.AddressText;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import io.lograft.proto.v1.BrokerDescription;
 import io.lograft.proto.v1.CreateTopicsRequest;
@@ -78,7 +79,9 @@ final class AdminReplies {
                 List.copyOf(partition.getIsrList()),
                 List.copyOf(partition.getEligibleList()),
                 partition.hasLastUncleanEpoch() ? partition.getLastUncleanEpoch() : -1,
-                partition.hasLogState() ? Optional.of(log(partition.getLogState())) : Optional.empty(),
+                partition.hasLogState()
+                        ? Optional.of(log(partition.getLogState(), new OffsetGaps(partition.getOffsetGapsList())))
+                        : Optional.empty(),
                 partition.hasReassignment() ? Optional.of(reassignment(partition.getReassignment())) : Optional.empty(),
                 partition.getReplicaStatesList().stream()
                         .map(AdminReplies::replica)
@@ -97,7 +100,7 @@ final class AdminReplies {
                 state.getBrokerId(), state.getLogStartOffset(), state.getLogEndOffset(), state.getSizeBytes());
     }
 
-    private static TopicDescription.Log log(LogState state) {
+    private static TopicDescription.Log log(LogState state, OffsetGaps gaps) {
         return new TopicDescription.Log(
                 state.getLogStartOffset(),
                 state.getHighWatermark(),
@@ -107,7 +110,8 @@ final class AdminReplies {
                 state.hasRemoteEndOffset()
                         ? Optional.of(new TopicDescription.Remote(
                                 state.getLocalStartOffset(), state.getRemoteEndOffset(), state.getRemoteBytes()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                gaps);
     }
 
     static ClusterDescription cluster(DescribeClusterResponse cluster) {

@@ -7,6 +7,7 @@ import io.lograft.client.transport.OffsetLookup;
 import io.lograft.client.transport.Session;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
@@ -221,12 +222,17 @@ public final class Consumer implements AutoCloseable {
 
     /** Goes on at this offset. Throws IllegalArgumentException for a partition that is not assigned. */
     public void seek(TopicPartition partition, long offset) {
+        seek(partition, OffsetAndMetadata.of(offset));
+    }
+
+    /**
+     * The same for an offset that you have stored together with the {@link ConsumerRecord#leaderEpoch} of the record before
+     * it. If the partition has lost that record, the consumer learns of it as it does for a group's committed offset.
+     */
+    public void seek(TopicPartition partition, OffsetAndMetadata position) {
         enter();
         try {
-            if (offset < 0) {
-                throw new IllegalArgumentException("offset " + offset + " is negative");
-            }
-            assigned.of(partition).seek(offset);
+            assigned.of(partition).resumeAt(position.offset(), Math.max(-1, position.leaderEpoch()));
         } finally {
             leave();
         }
@@ -336,6 +342,10 @@ public final class Consumer implements AutoCloseable {
                 .mapToLong(partition -> partition.lag().orElse(0))
                 .sum();
         session.observers().tell(observer -> observer.polled(groupName, recordCount, sizeBytes, durationNs));
+    }
+
+    OffsetGaps gaps(TopicPartition partition) {
+        return runtime.gaps(partition);
     }
 
     String groupName() {

@@ -57,7 +57,8 @@ final class ConsumerPartition {
         long highWatermark = runtime.highWatermark(partition);
         return position == UNKNOWN || highWatermark < 0
                 ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(0, highWatermark - Math.max(position, runtime.logStart(partition))));
+                : OptionalLong.of(runtime.gaps(partition)
+                        .countBetween(Math.max(position, runtime.logStart(partition)), highWatermark));
     }
 
     Failure failure() {

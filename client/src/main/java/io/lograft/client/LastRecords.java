@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,7 +46,7 @@ public final class LastRecords {
     }
 
     private void begin(TopicPartition partition, long start, long end, long count) {
-        long from = Math.max(start, end - count);
+        long from = Math.max(start, consumer.gaps(partition).before(end, count));
         found.put(partition, from);
         if (from == start || count <= 0) {
             consumer.pause(List.of(partition));
@@ -82,7 +83,9 @@ public final class LastRecords {
         if (isEnough || read.from == read.logStart) {
             consumer.pause(List.of(partition));
         } else {
-            long from = Math.max(read.logStart, read.from - 2 * (read.until - read.from));
+            OffsetGaps gaps = consumer.gaps(partition);
+            long from = Math.max(
+                    read.logStart, gaps.before(read.from, Math.max(1, 2 * gaps.countBetween(read.from, read.until))));
             open(partition, new Stretch(read.logStart, from, read.from, read.wanted - read.count));
         }
     }

@@ -1,5 +1,6 @@
 package io.lograft.client;
 
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,7 @@ public record TopicDescription(
      * The leader's log.
      *
      * <pre>{@code
-     * System.out.println(log.highWatermark() - log.logStart() + " records can be read");
+     * System.out.println(log.gaps().countBetween(log.logStart(), log.highWatermark()) + " records can be read");
      * }</pre>
      *
      * @param logStart offset of the oldest record
@@ -96,6 +97,7 @@ public record TopicDescription(
      * @param logEnd offset that the next record gets
      * @param lastStableOffset where the oldest open transaction begins, or else the high watermark
      * @param remote empty unless the partition uses remote storage
+     * @param gaps the offsets that were skipped after a restore or a failover
      */
     public record Log(
             long logStart,
@@ -103,7 +105,19 @@ public record TopicDescription(
             long logEnd,
             long sizeBytes,
             long lastStableOffset,
-            Optional<Remote> remote) {
+            Optional<Remote> remote,
+            OffsetGaps gaps) {
+        /** Without gaps. */
+        public Log(
+                long logStart,
+                long highWatermark,
+                long logEnd,
+                long sizeBytes,
+                long lastStableOffset,
+                Optional<Remote> remote) {
+            this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, remote, OffsetGaps.NONE);
+        }
+
         /** Without remote storage. */
         public Log(long logStart, long highWatermark, long logEnd, long sizeBytes, long lastStableOffset) {
             this(logStart, highWatermark, logEnd, sizeBytes, lastStableOffset, Optional.empty());

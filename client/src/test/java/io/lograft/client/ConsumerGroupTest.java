@@ -156,6 +156,21 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void theEpochOfASeekReachesTheLeader() {
+        fake.createTopic("orders", 1);
+        produce("orders", 1, 4);
+        Consumer consumer = cluster.consumer("billing", MANUAL);
+        consumer.assign(FIRST);
+        readAll(consumer, 4);
+        fake.lastReadEpochs.clear();
+
+        consumer.seek(FIRST, new OffsetAndMetadata(2, fake.leaderEpoch(FIRST), ""));
+        readAll(consumer, 2);
+
+        assertThat(fake.lastReadEpochs).containsOnly(fake.leaderEpoch(FIRST));
+    }
+
+    @Test
     void whatWasLookedUpWasReadByNobody() {
         fake.createTopic("orders", 1);
         produce("orders", 1, 4);

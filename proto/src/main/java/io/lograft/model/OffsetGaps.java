@@ -67,4 +67,19 @@ public record OffsetGaps(List<Long> bounds) {
         }
         return offset;
     }
+
+    /** The same in either direction. A positive count leads to a later offset, and at most to the greatest. */
+    public long shifted(long fromOffset, long count) {
+        if (count <= 0) {
+            return before(fromOffset, -count);
+        }
+        long offset = fromOffset + count;
+        for (int i = 0; i < bounds.size(); i += 2) {
+            long gapStart = Math.max(fromOffset, bounds.get(i));
+            if (offset > gapStart) {
+                offset += Math.max(0, bounds.get(i + 1) - gapStart);
+            }
+        }
+        return offset < fromOffset ? Long.MAX_VALUE : offset;
+    }
 }

@@ -41,6 +41,8 @@ final class OffsetGapsTest {
         assertThat(twice.countBetween(150, 90)).isZero();
         assertThat(twice.before(4 * BILLION + 1, 16)).isEqualTo(90);
         assertThat(twice.before(4 * BILLION + 1, 1)).isEqualTo(4 * BILLION);
-        assertThat(twice.before(150, 10)).isEqualTo(90);
+        assertThat(twice.shifted(150, -10)).isEqualTo(90);
+        assertThat(twice.shifted(90, 16)).isEqualTo(4 * BILLION + 1);
+        assertThat(twice.shifted(90, Long.MAX_VALUE - 100)).isEqualTo(Long.MAX_VALUE);
     }
 }

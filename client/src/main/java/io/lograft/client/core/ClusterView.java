@@ -3,6 +3,7 @@ package io.lograft.client.core;
 import io.lograft.model.Amount;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -73,7 +74,12 @@ public record ClusterView(
      *
      * @param leader -1 while there is none
      */
-    public record Partition(int leader, int leaderEpoch, List<Integer> isr) {
+    public record Partition(int leader, int leaderEpoch, List<Integer> isr, OffsetGaps gaps) {
+        /** One that has skipped no offsets. */
+        public Partition(int leader, int leaderEpoch, List<Integer> isr) {
+            this(leader, leaderEpoch, isr, OffsetGaps.NONE);
+        }
+
         /** Of which only the leader is known. */
         public Partition(int leader, int leaderEpoch) {
             this(leader, leaderEpoch, List.of());
@@ -131,6 +137,11 @@ public record ClusterView(
     /** A partition that the view has. */
     public Partition partition(TopicPartition partition) {
         return topics.get(partition.topic()).partitions().get(partition.partition());
+    }
+
+    /** None for a partition that the view lacks. */
+    public OffsetGaps gapsOf(TopicPartition partition) {
+        return absenceOf(partition) == null ? partition(partition).gaps() : OffsetGaps.NONE;
     }
 
     public boolean isEmpty() {

@@ -65,7 +65,13 @@ public final class MetadataCache {
             return false;
         }
         List<ClusterView.Partition> partitions = new ArrayList<>(topic.partitions());
-        partitions.set(partition, new ClusterView.Partition(broker == null ? -1 : broker.id(), leaderEpoch));
+        partitions.set(
+                partition,
+                new ClusterView.Partition(
+                        broker == null ? -1 : broker.id(),
+                        leaderEpoch,
+                        List.of(),
+                        partitions.get(partition).gaps()));
         Map<String, ClusterView.Topic> topics = new HashMap<>(view.topics());
         topics.put(
                 topic.name(),

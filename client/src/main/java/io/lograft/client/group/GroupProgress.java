@@ -22,7 +22,7 @@ import java.util.TreeSet;
  *
  * @param owners in order
  */
-record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Owner> owners) {
+record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Owner> owners, ClusterView view) {
     private static final String CONSUMERS = "consumer";
 
     /**
@@ -46,7 +46,7 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
                 assigned(member).forEach(partition -> owners.put(partition, new Owner(member.getMemberId(), -1)));
             }
         }
-        return new GroupProgress(committed, owners);
+        return new GroupProgress(committed, owners, view);
     }
 
     /** Others may use the classic protocol with bytes of their own. */
@@ -87,6 +87,7 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
      * whose partitions, something is not known.
      */
     static OptionalLong lag(
+            ClusterView view,
             Map<TopicPartition, Long> committed,
             Map<TopicPartition, OffsetLookup.Answer> starts,
             Map<TopicPartition, OffsetLookup.Answer> ends) {
@@ -98,7 +99,8 @@ record GroupProgress(Map<TopicPartition, Long> committed, Map<TopicPartition, Ow
         long lag = 0;
         for (Map.Entry<TopicPartition, Long> offset : committed.entrySet()) {
             long next = Math.max(offset.getValue(), starts.get(offset.getKey()).offset());
-            lag += Math.max(0, ends.get(offset.getKey()).offset() - next);
+            lag += view.gapsOf(offset.getKey())
+                    .countBetween(next, ends.get(offset.getKey()).offset());
         }
         return OptionalLong.of(lag);
     }

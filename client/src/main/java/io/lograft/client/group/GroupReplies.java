@@ -127,7 +127,8 @@ final class GroupReplies {
         boolean isMeasured = committed != null && end != null && (!isBehind || age != null);
         // The age is that of the next record there is: deleted records before it do not count. An offset beyond the end
         // is left over from records that are gone, too.
-        long lag = isMeasured && isBehind ? Math.max(0, end.offset() - age.offset()) : 0;
+        long lag =
+                isMeasured && isBehind ? progress.view().gapsOf(partition).countBetween(age.offset(), end.offset()) : 0;
         Optional<Duration> lagTime = Optional.empty();
         if (isMeasured && lag == 0) {
             lagTime = Optional.of(Duration.ZERO);

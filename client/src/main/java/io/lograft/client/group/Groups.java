@@ -127,14 +127,15 @@ public final class Groups {
             Map<TopicPartition, Long> committed,
             Map<TopicPartition, OffsetLookup.Answer> starts,
             Map<TopicPartition, OffsetLookup.Answer> ends) {
-        OptionalLong atMost = GroupProgress.lag(committed, starts, ends);
+        ClusterView view = session.metadata().view();
+        OptionalLong atMost = GroupProgress.lag(view, committed, starts, ends);
         if (atMost.orElse(0) == 0) {
             return CompletableFuture.completedFuture(atMost);
         }
-        return nextRecords(new GroupProgress(committed, Map.of()), ends).thenApply(next -> {
+        return nextRecords(new GroupProgress(committed, Map.of(), view), ends).thenApply(next -> {
             Map<TopicPartition, OffsetLookup.Answer> from = new HashMap<>(next.found());
             committed.keySet().forEach(partition -> from.putIfAbsent(partition, starts.get(partition)));
-            return GroupProgress.lag(committed, from, ends);
+            return GroupProgress.lag(view, committed, from, ends);
         });
     }
 
@@ -267,6 +268,12 @@ public final class Groups {
                                     logEnd,
                                     before == null ? logStart : before,
                                     found == null ? -1 : found.offset());
+                            if (target.kind() == OffsetTarget.Kind.SHIFT && wanted >= 0) {
+                                wanted = session.metadata()
+                                        .view()
+                                        .gapsOf(partition)
+                                        .shifted(before, target.value());
+                            }
                             return OffsetMove.to(partition, before, wanted, logStart, logEnd);
                         })
                         .toList());

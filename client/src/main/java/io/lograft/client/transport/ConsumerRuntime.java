@@ -9,6 +9,7 @@ import io.lograft.client.core.fetch.ReaderEvent;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Failure;
 import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
@@ -128,6 +129,10 @@ public final class ConsumerRuntime {
     /** The newest log start received, 0 for none. */
     public long logStart(TopicPartition partition) {
         return logStarts.getOrDefault(partition, 0L);
+    }
+
+    public OffsetGaps gaps(TopicPartition partition) {
+        return metadata.view().gapsOf(partition);
     }
 
     /** Why the leader could not read the partition's next records when it was last asked. */

@@ -3,6 +3,7 @@ package io.lograft.client.transport;
 import io.lograft.client.core.ClusterView;
 import io.lograft.client.core.MetadataUpdate;
 import io.lograft.client.core.ServerAddress;
+import io.lograft.model.OffsetGaps;
 import io.lograft.proto.v1.BrokerDescription;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.LeaderHint;
@@ -72,6 +73,9 @@ final class WireMetadata {
 
     private static ClusterView.Partition partition(PartitionDescription message) {
         return new ClusterView.Partition(
-                message.getLeader(), message.getLeaderEpoch(), List.copyOf(message.getIsrList()));
+                message.getLeader(),
+                message.getLeaderEpoch(),
+                List.copyOf(message.getIsrList()),
+                new OffsetGaps(message.getOffsetGapsList()));
     }
 }

@@ -9,6 +9,7 @@ import io.lograft.metadata.command.SettingsOwner;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.model.BrokerId;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import java.util.ArrayList;
@@ -232,6 +233,13 @@ public final class ClusterImage {
 
     public Optional<PartitionImage> partition(PartitionId id) {
         return topic(id.topic()).flatMap(topic -> topic.partition(id.partition()));
+    }
+
+    /** The offsets that a partition has skipped. None for one that does not exist. */
+    public OffsetGaps gapsOf(PartitionId id) {
+        return topic(id.topic())
+                .map(topic -> topic.growth().gapsOf(id.partition()))
+                .orElse(OffsetGaps.NONE);
     }
 
     /** The display name of a partition, such as orders-3; by the topic's id where the topic is not known any more. */

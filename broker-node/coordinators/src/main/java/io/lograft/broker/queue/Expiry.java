@@ -42,7 +42,8 @@ final class Expiry {
     }
 
     /** Returns false if it has to go on after the next write. */
-    boolean advanceTo(long logStartOffset) {
+    boolean advanceToStartOf(QueueLog log) {
+        long logStartOffset = log.startOffset();
         if (logStartOffset <= doneBelow) {
             return true;
         }
@@ -55,7 +56,7 @@ final class Expiry {
             }
         }
         if (scan.next < logStartOffset) {
-            unfinished.countExpired(logStartOffset - scan.next);
+            unfinished.countExpired(log.gaps().countBetween(scan.next, logStartOffset));
             scan.next = logStartOffset;
             scan.lastEpoch = -1;
             changes.await();

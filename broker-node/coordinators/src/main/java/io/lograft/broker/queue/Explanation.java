@@ -39,7 +39,7 @@ final class Explanation {
         return new QueueStatus(
                 startOffset(),
                 endOffset,
-                unfinished.readyCount() + dueDelays + duePauses + endOffset - scan.next,
+                unfinished.readyCount() + dueDelays + duePauses + log.gaps().countBetween(scan.next, endOffset),
                 records.count(OpenRecord.State.LEASED),
                 records.count(OpenRecord.State.PAUSED) - duePauses,
                 records.count(OpenRecord.State.DELAYED) - dueDelays,

@@ -1,6 +1,7 @@
 package io.lograft.broker.queue;
 
 import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
 import java.util.Optional;
 
 /** The port by which a {@link QueuePartition} reads its partition. No call waits. */
@@ -13,6 +14,9 @@ public interface QueueLog {
 
     /** The high watermark, or the last stable offset. */
     long endOffset();
+
+    /** The offsets that do not count as records. */
+    OffsetGaps gaps();
 
     /**
      * The first batch that ends at the offset or later. No record lies between the offset and that batch. Empty if the

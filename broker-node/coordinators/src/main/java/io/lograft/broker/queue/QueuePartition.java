@@ -90,7 +90,7 @@ public final class QueuePartition {
 
     /** Ends the leases whose time is up, and returns their offsets by holder. Counts what retention has deleted. */
     public Map<LeaseHolder, List<OffsetSpan>> tick(QueueTime time) {
-        expiry.advanceTo(log.startOffset());
+        expiry.advanceToStartOf(log);
         if (leases.nextEndMs() > time.nowMs()) {
             return Map.of();
         }
@@ -162,7 +162,7 @@ public final class QueuePartition {
 
     /** Returns false while nothing may be leased. */
     private boolean supply(int wanted, long wallMs) {
-        if (!expiry.advanceTo(log.startOffset()) || !scan.follow(policy.rules(), wallMs)) {
+        if (!expiry.advanceToStartOf(log) || !scan.follow(policy.rules(), wallMs)) {
             return false;
         }
         turn = (turn + 1) % 2;

@@ -1,6 +1,7 @@
 package io.lograft.broker.queue;
 
 import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchBuilder;
 import io.lograft.record.BatchHeader;
 import io.lograft.record.BatchOptions;
@@ -24,6 +25,8 @@ import java.util.stream.IntStream;
 final class MemoryQueueLog implements QueueLog {
     /** By last offset. */
     private final NavigableMap<Long, QueueBatch> batches = new TreeMap<>();
+
+    private OffsetGaps gaps = OffsetGaps.NONE;
 
     long startOffset;
     long endOffset;
@@ -50,6 +53,16 @@ final class MemoryQueueLog implements QueueLog {
     public Optional<QueueBatch> batchAt(long offset) {
         return Optional.ofNullable(offset < startOffset || !isAtHand.test(offset) ? null : batches.ceilingEntry(offset))
                 .map(Map.Entry::getValue);
+    }
+
+    @Override
+    public OffsetGaps gaps() {
+        return gaps;
+    }
+
+    void appendGap() {
+        gaps = gaps.after(endOffset, 0, 1);
+        put(QueueBatch.of(RecordBatch.at(BatchRewriter.filler(endOffset, gaps.floor() - 1, 0), 0)));
     }
 
     /** One batch with a record for each key; null stands for none. */

@@ -142,7 +142,9 @@ final class RecordScan {
         logs.forEach((partition, log) -> {
             OffsetAndTimestamp found = atTime.get(named(partition));
             long start = !hasTime ? log.logStart() : found == null ? log.lastStableOffset() : found.offset();
-            ranges.put(partition, new Range(start, places.getOrDefault(partition, first), log.lastStableOffset()));
+            ranges.put(
+                    partition,
+                    new Range(start, places.getOrDefault(partition, first), log.lastStableOffset(), log.gaps()));
         });
         return ranges;
     }

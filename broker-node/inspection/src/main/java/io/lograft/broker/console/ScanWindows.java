@@ -1,5 +1,6 @@
 package io.lograft.broker.console;
 
+import io.lograft.model.OffsetGaps;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,14 +25,18 @@ final class ScanWindows<T> {
     }
 
     /** A partition's offsets from {@code start} until before {@code end}, and the place between them. */
-    record Range(long start, long place, long end) {
+    record Range(long start, long place, long end, OffsetGaps gaps) {
+        Range(long start, long place, long end) {
+            this(start, place, end, OffsetGaps.NONE);
+        }
+
         Range {
             start = Math.min(start, end);
             place = Math.clamp(place, start, end);
         }
 
         long size(Direction direction) {
-            return direction == Direction.OLDER ? place - start : end - place;
+            return direction == Direction.OLDER ? gaps.countBetween(start, place) : gaps.countBetween(place, end);
         }
     }
 
@@ -92,7 +97,9 @@ final class ScanWindows<T> {
                         partition,
                         direction == Direction.NEWER
                                 ? new Window(range.place(), range.end())
-                                : new Window(Math.max(range.start(), range.place() - this.span), range.place()));
+                                : new Window(
+                                        Math.max(range.start(), range.gaps().before(range.place(), this.span)),
+                                        range.place()));
             }
         });
     }
@@ -165,7 +172,7 @@ final class ScanWindows<T> {
     Map<Integer, Range> after() {
         Map<Integer, Range> after = new TreeMap<>(ranges);
         windows.forEach((partition, window) -> after.computeIfPresent(
-                partition, (same, range) -> new Range(range.start(), window.place(), range.end())));
+                partition, (same, range) -> new Range(range.start(), window.place(), range.end(), range.gaps())));
         return after;
     }
 

@@ -175,7 +175,7 @@ final class TopicPages {
         return logs.size() < topic.partitions().size()
                 ? Optional.empty()
                 : Optional.of(logs.stream()
-                        .mapToLong(log -> log.highWatermark() - log.logStart())
+                        .mapToLong(log -> log.gaps().countBetween(log.logStart(), log.highWatermark()))
                         .sum());
     }
 

@@ -72,7 +72,10 @@ public final class GroupLags {
                         Unread next = unread.getOrDefault(spot, new Unread(spot.offset(), 0));
                         lags.merge(
                                 spot.partition().topic(),
-                                new Lag(Math.max(0, ends.get(spot.partition()) - next.offset()), next.ageMs()),
+                                new Lag(
+                                        image.gapsOf(spot.partition())
+                                                .countBetween(next.offset(), ends.get(spot.partition())),
+                                        next.ageMs()),
                                 Lag::plus);
                     });
             lags.forEach((id, lag) -> image.topic(id)

@@ -7,6 +7,7 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.replica.runtime.ReadView;
 import io.lograft.broker.replica.runtime.RemoteSpec;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.util.List;
@@ -22,7 +23,13 @@ public final class LocalReplicas {
     public record Extent(long logStartOffset, long logEndOffset, long sizeBytes) {}
 
     /** A replica that leads; its log starts where it starts for readers. */
-    public record Leader(TopicPartition name, Extent log, long highWatermark, long lastStableOffset, Traffic traffic) {}
+    public record Leader(
+            TopicPartition name,
+            Extent log,
+            long highWatermark,
+            long lastStableOffset,
+            Traffic traffic,
+            OffsetGaps gaps) {}
 
     /** What a partition has in remote storage, and where its local log starts. */
     public record Uploaded(long localStartOffset, long endOffset, long sizeBytes) {}
@@ -84,7 +91,12 @@ public final class LocalReplicas {
                 partition.log().logEndOffset(),
                 partition.log().sizeBytes());
         return Optional.of(new Leader(
-                partition.topicPartition(), log, view.highWatermark(), view.lastStableOffset(), partition.traffic()));
+                partition.topicPartition(),
+                log,
+                view.highWatermark(),
+                view.lastStableOffset(),
+                partition.traffic(),
+                partition.gaps()));
     }
 
     /** Completes on any thread, and never exceptionally. */

@@ -10,6 +10,7 @@ import io.lograft.broker.service.read.ReadCursor;
 import io.lograft.broker.service.read.ReadStart;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.Isolation;
+import io.lograft.model.OffsetGaps;
 import io.lograft.record.BatchReader;
 import io.lograft.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -81,6 +82,11 @@ final class CachedLog implements QueueLog {
     @Override
     public long startOffset() {
         return partition.view().logStartOffset();
+    }
+
+    @Override
+    public OffsetGaps gaps() {
+        return partition.gaps();
     }
 
     @Override

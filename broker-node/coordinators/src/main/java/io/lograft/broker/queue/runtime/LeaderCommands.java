@@ -119,7 +119,20 @@ final class LeaderCommands {
         int epoch = offset > view.highWatermark() ? -1 : term.partition.log().epochAt(offset - 1);
         ByteString state = ByteString.copyFrom(
                 QueueHead.at(offset, epoch, queue.policy().rules()).encode());
-        QueueStatus status = new QueueStatus(offset, endOffset, endOffset - offset, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
+        QueueStatus status = new QueueStatus(
+                offset,
+                endOffset,
+                term.partition.gaps().countBetween(offset, endOffset),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                0);
         enrol(term, () -> replace(term, state, status));
     }
 

@@ -10,6 +10,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.proto.v1.BrokerDescription;
 import io.lograft.proto.v1.BrokerEndpoint;
 import io.lograft.proto.v1.PartitionDescription;
@@ -81,7 +82,7 @@ public final class ImageMessages {
                 .putAllPartitionsAddedMs(topic.growth().partitionsAddedMs())
                 .putAllConfigs(topic.ownSettings());
         for (PartitionImage partition : topic.partitions()) {
-            description.addPartitions(partition(partition));
+            description.addPartitions(partition(partition, topic.growth().gapsOf(partition.partition())));
         }
         return description;
     }
@@ -94,7 +95,7 @@ public final class ImageMessages {
                 .build();
     }
 
-    private static PartitionDescription partition(PartitionImage partition) {
+    private static PartitionDescription partition(PartitionImage partition, OffsetGaps gaps) {
         PartitionDescription.Builder description = PartitionDescription.newBuilder()
                 .setPartition(partition.partition())
                 .setLeader(partition.leader())
@@ -103,6 +104,7 @@ public final class ImageMessages {
                 .addAllReplicas(numbers(partition.replicaIds()))
                 .addAllIsr(numbers(partition.isr()))
                 .addAllEligible(numbers(partition.eligible()))
+                .addAllOffsetGaps(gaps.bounds())
                 .setLastUncleanEpoch(partition.lastUncleanEpoch());
         partition
                 .reassignment()

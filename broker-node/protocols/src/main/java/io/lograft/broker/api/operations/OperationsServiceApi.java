@@ -143,8 +143,7 @@ public final class OperationsServiceApi extends OperationsServiceGrpc.Operations
                     .setTopic(leader.name().topic())
                     .setPartition(leader.name().partition())
                     .setSizeBytes(leader.log().sizeBytes())
-                    .setOffsetCount(
-                            Math.max(0, leader.highWatermark() - leader.log().logStartOffset()))
+                    .setOffsetCount(leader.gaps().countBetween(leader.log().logStartOffset(), leader.highWatermark()))
                     .setProducedRecordsRate(rates.producedRecords())
                     .setProducedBytesRate(rates.producedBytes())
                     .setFetchedBytesRate(rates.fetchedBytes()));
