@@ -96,6 +96,7 @@ public final class CommandCodec {
             case MetadataCommand.AlterMirror alter -> stored.setAlterMirror(MirrorCodec.toProto(alter.change()));
             case MetadataCommand.AlterSettings alter -> stored.setAlterSettings(SettingsCodec.toProto(alter));
             case MetadataCommand.CommitRemoteLog commit -> stored.setCommitRemoteLog(RemoteLogCodec.toProto(commit));
+            case MetadataCommand.ConfirmTail confirm -> stored.setConfirmTail(RemoteLogCodec.toProto(confirm));
             case MetadataCommand.AdvanceDeletedTopic advance ->
                 stored.setAdvanceDeletedTopic(RemoteLogCodec.toProto(advance));
             case MetadataCommand.RestoreFromStorage restore ->
@@ -192,6 +193,7 @@ public final class CommandCodec {
             case ALTER_MIRROR -> new MetadataCommand.AlterMirror(MirrorCodec.fromProto(stored.getAlterMirror()));
             case ALTER_SETTINGS -> SettingsCodec.fromProto(stored.getAlterSettings());
             case COMMIT_REMOTE_LOG -> RemoteLogCodec.fromProto(stored.getCommitRemoteLog());
+            case CONFIRM_TAIL -> RemoteLogCodec.fromProto(stored.getConfirmTail());
             case ADVANCE_DELETED_TOPIC -> RemoteLogCodec.fromProto(stored.getAdvanceDeletedTopic());
             case RESTORE_FROM_STORAGE ->
                 new MetadataCommand.RestoreFromStorage(RestoreCodec.fromProto(stored.getRestoreFromStorage()));

@@ -1,7 +1,9 @@
 package io.lograft.metadata.codec;
 
+import com.google.protobuf.ByteString;
 import io.lograft.metadata.command.MetadataCommand.AdvanceDeletedTopic;
 import io.lograft.metadata.command.MetadataCommand.CommitRemoteLog;
+import io.lograft.metadata.command.MetadataCommand.ConfirmTail;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
@@ -9,6 +11,7 @@ import io.lograft.model.EpochStart;
 import io.lograft.model.PartitionId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
+import java.math.BigInteger;
 
 /** The commands and records about remote storage, in the form of the metadata log. Stateless; any thread. */
 final class RemoteLogCodec {
@@ -19,6 +22,15 @@ final class RemoteLogCodec {
                 .setLeader(ProtoFields.brokerRef(commit.leader()))
                 .setLeaderEpoch(commit.leaderEpoch())
                 .setLog(toProto(commit.log()))
+                .build();
+    }
+
+    static StoredCommand.ConfirmTail toProto(ConfirmTail confirm) {
+        return StoredCommand.ConfirmTail.newBuilder()
+                .setLeader(ProtoFields.brokerRef(confirm.leader()))
+                .setLeaderEpoch(confirm.leaderEpoch())
+                .setTopicId(ProtoFields.bytes(confirm.partition().topic()))
+                .setPartition(confirm.partition().partition())
                 .build();
     }
 
@@ -58,6 +70,10 @@ final class RemoteLogCodec {
                 .setDeletedMs(deleted.deletedMs())
                 .setIsPurging(deleted.isPurging())
                 .setNextEpoch(deleted.nextEpoch())
+                .setUploadedTails(
+                        deleted.uploadedTails().signum() == 0
+                                ? ByteString.EMPTY
+                                : ByteString.copyFrom(deleted.uploadedTails().toByteArray()))
                 .build();
     }
 
@@ -65,6 +81,13 @@ final class RemoteLogCodec {
         ProtoFields.requireKnown("command COMMIT_REMOTE_LOG", stored.getLog());
         return new CommitRemoteLog(
                 ProtoFields.brokerRef(stored.getLeader()), stored.getLeaderEpoch(), fromProto(stored.getLog()));
+    }
+
+    static ConfirmTail fromProto(StoredCommand.ConfirmTail stored) {
+        return new ConfirmTail(
+                ProtoFields.brokerRef(stored.getLeader()),
+                stored.getLeaderEpoch(),
+                new PartitionId(ProtoFields.topicId(stored.getTopicId()), stored.getPartition()));
     }
 
     static AdvanceDeletedTopic fromProto(StoredCommand.AdvanceDeletedTopic stored) {
@@ -102,6 +125,7 @@ final class RemoteLogCodec {
                 stored.getReplicationFactor(),
                 stored.getDeletedMs(),
                 stored.getIsPurging(),
-                stored.getNextEpoch());
+                stored.getNextEpoch(),
+                new BigInteger(1, stored.getUploadedTails().toByteArray()));
     }
 }

@@ -332,6 +332,14 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /** The leader of a sealed partition has uploaded its whole log. May be repeated. */
+    record ConfirmTail(BrokerRef leader, int leaderEpoch, PartitionId partition) implements MetadataCommand {
+        @Override
+        public int neededVersion() {
+            return MetadataVersion.BROKER_HEALTH;
+        }
+    }
+
     /**
      * Takes the objects of a deleted topic one step towards their deletion. May be repeated.
      *

@@ -5,6 +5,7 @@ import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -437,6 +438,7 @@ public sealed interface MetadataRecord {
      * @param deletedMs when a broker first saw the deletion; 0 before that
      * @param isPurging objects may be gone, so the topic can no longer be restored
      * @param nextEpoch at which its partitions continue if it is restored; above all epochs that they have had
+     * @param uploadedTails has a bit for each partition that has uploaded its last record while it was sealed
      */
     record DeletedTopicRecord(
             TopicRecord topic,
@@ -444,9 +446,43 @@ public sealed interface MetadataRecord {
             int replicationFactor,
             long deletedMs,
             boolean isPurging,
-            int nextEpoch)
+            int nextEpoch,
+            BigInteger uploadedTails)
             implements MetadataRecord {
-        /** For metadata that may be out of date: the topic may have been restored since, so its delay begins again. */
+        /** No partition is known to have uploaded all its records. */
+        public DeletedTopicRecord(
+                TopicRecord topic,
+                int partitionCount,
+                int replicationFactor,
+                long deletedMs,
+                boolean isPurging,
+                int nextEpoch) {
+            this(topic, partitionCount, replicationFactor, deletedMs, isPurging, nextEpoch, BigInteger.ZERO);
+        }
+
+        public boolean hasTail(int partition) {
+            return uploadedTails.testBit(partition);
+        }
+
+        public boolean hasAllTails() {
+            return uploadedTails.bitCount() == partitionCount;
+        }
+
+        public DeletedTopicRecord withTail(int partition, int laterEpoch) {
+            return new DeletedTopicRecord(
+                    topic,
+                    partitionCount,
+                    replicationFactor,
+                    deletedMs,
+                    isPurging,
+                    laterEpoch,
+                    uploadedTails.setBit(partition));
+        }
+
+        /**
+         * For metadata that may be out of date. The topic may have been restored and written to since, so its delay begins
+         * again, and its tails count as not uploaded.
+         */
         public DeletedTopicRecord undated(int epochMin) {
             return new DeletedTopicRecord(
                     topic,

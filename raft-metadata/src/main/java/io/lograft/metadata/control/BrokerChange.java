@@ -125,7 +125,7 @@ final class BrokerChange {
         ClusterImage changed = image.apply(index, records);
         LeaderChoice choice = new LeaderChoice(changed);
         int partitionsChanged = 0;
-        for (TopicImage topic : changed.topics()) {
+        for (TopicImage topic : changed.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (!hasReplicaAt(partition, ids)) {
                     continue;

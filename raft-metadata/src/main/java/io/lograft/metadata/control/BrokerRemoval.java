@@ -60,7 +60,7 @@ final class BrokerRemoval {
 
     static List<String> replicasOf(ClusterImage image, BrokerId broker) {
         List<String> held = new ArrayList<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isReplica(broker)) {
                     held.add(topic.name() + "-" + partition.partition());

@@ -58,12 +58,12 @@ final class HealthChange {
     }
 
     private static Optional<MetadataRecord> correction(ClusterImage before, ClusterImage after, PartitionId id) {
-        return after.partition(id).flatMap(decided -> {
+        return after.hostedPartition(id).flatMap(decided -> {
             PartitionImage settled = new SickReplicas(after, decided)
-                    .settle(after.topic(id.topic()).orElseThrow());
+                    .settle(after.hostedTopic(id.topic()).orElseThrow());
             return settled.equals(decided)
                     ? Optional.empty()
-                    : Optional.of(asOneChange(id, before.partition(id), decided, settled));
+                    : Optional.of(asOneChange(id, before.hostedPartition(id), decided, settled));
         });
     }
 
@@ -94,7 +94,7 @@ final class HealthChange {
     }
 
     private static Stream<PartitionId> allPartitions(ClusterImage image) {
-        return image.topics().stream()
+        return image.hostedTopics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .map(partition -> new PartitionId(topic.id(), partition.partition())));
     }

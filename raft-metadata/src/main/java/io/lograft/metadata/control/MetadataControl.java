@@ -61,6 +61,7 @@ public final class MetadataControl {
             case MetadataCommand.AlterMirror alter -> MirrorRules.decide(image, alter.change());
             case MetadataCommand.AlterSettings alter -> RuntimeSettings.alter(image, alter);
             case MetadataCommand.CommitRemoteLog commit -> RemoteLogChange.commit(image, commit);
+            case MetadataCommand.ConfirmTail confirm -> TopicSeal.confirmTail(image, confirm);
             case MetadataCommand.AdvanceDeletedTopic advance -> RemoteLogChange.advance(image, advance);
             case MetadataCommand.RestoreFromStorage restore -> RestoreRules.decide(image, restore.step());
             case MetadataCommand.AlterIsr alter -> IsrChange.decide(image, alter);

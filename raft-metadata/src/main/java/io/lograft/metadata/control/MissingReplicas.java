@@ -48,7 +48,7 @@ public final class MissingReplicas {
     static Decision decide(ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         List<PartitionTarget> targets = new ArrayList<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             int wanted = topic.growth().wantedReplicaCount();
             if (wanted == 0) {
                 continue;
@@ -80,13 +80,16 @@ public final class MissingReplicas {
         Set<MetadataRecord> topics = new LinkedHashSet<>();
         for (MetadataRecord record : reassigned.records()) {
             if (record instanceof MetadataRecord.PartitionRecord partition) {
-                TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
+                TopicImage topic = image.hostedTopic(partition.id().topic()).orElseThrow();
                 int count = partition
                         .reassignment()
                         .map(move -> move.target().size())
                         .orElse(partition.replicas().size());
                 if (topic.growth().wantedReplicaCount() > 0
-                        && count < image.partition(partition.id()).orElseThrow().wantedReplicaCount()) {
+                        && count
+                                < image.hostedPartition(partition.id())
+                                        .orElseThrow()
+                                        .wantedReplicaCount()) {
                     topics.add(topic.withGrowth(topic.growth().withWantedReplicas(0))
                             .toRecord());
                 }

@@ -38,7 +38,7 @@ final class PartitionDecisions {
      * @param refusal makes the reply out of a code and the reason
      */
     CommandReply decide(PartitionId id, Refusal refusal, Part part) {
-        TopicImage topic = image.topic(id.topic()).orElse(null);
+        TopicImage topic = image.hostedTopic(id.topic()).orElse(null);
         if (topic == null) {
             return refusal.of(ErrorCode.UNKNOWN_TOPIC, "no topic has this id");
         }

@@ -22,7 +22,7 @@ public final class PreferredLeaders {
     /** The partitions that the first replica in assignment could lead now and does not, by that replica's broker. */
     public static Map<BrokerId, List<PartitionId>> misplaced(ClusterImage image) {
         Map<BrokerId, List<PartitionId>> misplaced = new TreeMap<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (isMisplaced(image, partition)) {
                     misplaced
@@ -37,7 +37,7 @@ public final class PreferredLeaders {
     /** Controllers of 0.2.0 and before submit this command; later ones name the partitions. */
     static Decision decide(ClusterImage image, ElectPreferredLeaders command) {
         List<MetadataRecord> records = new ArrayList<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (records.size() < command.partitionsMax() && isMisplaced(image, partition)) {
                     PartitionDraft draft = new PartitionDraft(topic, partition);

@@ -14,6 +14,7 @@ import io.lograft.metadata.setting.RemoteSettingTable;
 import io.lograft.metadata.setting.RetentionSettingTable;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.PartitionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,7 @@ final class RemoteLogChange {
         if (present.equals(proposed)) {
             return UNCHANGED;
         }
-        return image.partition(proposed.id())
+        return image.hostedPartition(proposed.id())
                 .map(partition -> LeaderClaim.check(image, partition, command.leader(), command.leaderEpoch(), refusal)
                         .or(() -> checkSuccession(present, proposed, refusal)))
                 .orElseGet(() -> Optional.of(refusal.of(ErrorCode.UNKNOWN_PARTITION, "there is no such partition")))
@@ -110,7 +111,14 @@ final class RemoteLogChange {
             case PURGED ->
                 marker.isPurging() ? new RemoveDeletedTopicRecord(command.id(), marker.partitionCount()) : marker;
         };
-        return changed.equals(marker) ? UNCHANGED : new Decision(List.of(changed), CommandReply.OK);
+        if (changed.equals(marker)) {
+            return UNCHANGED;
+        }
+        List<MetadataRecord> records = new ArrayList<>(List.of(changed));
+        if (command.step() == AdvanceDeletedTopic.Step.PURGING) {
+            image.hostedTopic(command.id()).map(TopicSeal::removal).ifPresent(records::add);
+        }
+        return new Decision(records, CommandReply.OK);
     }
 
     private static DeletedTopicRecord with(DeletedTopicRecord marker, long deletedMs, boolean isPurging) {
@@ -120,7 +128,8 @@ final class RemoteLogChange {
                 marker.replicationFactor(),
                 deletedMs,
                 isPurging,
-                marker.nextEpoch());
+                marker.nextEpoch(),
+                marker.uploadedTails());
     }
 
     /** Compaction sees only local records, so it would remove a tombstone and leave its key's value in the bucket. */

@@ -48,7 +48,7 @@ public final class Restoration {
         old.brokers()
                 .values()
                 .forEach(broker -> records.add(fenced(broker, index).toRecord()));
-        for (TopicImage topic : old.topics()) {
+        for (TopicImage topic : old.hostedTopics()) {
             topic.partitions()
                     .forEach(partition ->
                             records.add(leaderless(partition, seconds).toRecord(topic.id())));
@@ -63,7 +63,7 @@ public final class Restoration {
      */
     public static long numberingMs(ClusterImage old, long savedMs, long wallMs) {
         long reached = LongStream.concat(
-                        old.topics().stream().mapToLong(RestoreRules::nextEpoch),
+                        old.hostedTopics().stream().mapToLong(RestoreRules::nextEpoch),
                         old.remote().deletedTopics().values().stream()
                                 .mapToLong(MetadataRecord.DeletedTopicRecord::nextEpoch))
                 .reduce(old.nextProducerId() / NUMBERS_PER_SECOND, Math::max);

@@ -58,7 +58,7 @@ public final class RestoreRules {
             return Decision.refused(
                     ErrorCode.RESTORE_FAILED,
                     "topic " + name
-                            + " cannot be restored: remote.storage.delete.delay.ms has passed, and its objects are being deleted");
+                            + " cannot be restored: it was purged or remote.storage.delete.delay.ms has passed, and its objects are being deleted");
         }
         String wanted = step.newName().isEmpty() ? name : step.newName();
         if (image.topic(wanted).isPresent()) {
@@ -66,6 +66,10 @@ public final class RestoreRules {
                     ErrorCode.TOPIC_ALREADY_EXISTS,
                     "another topic has the name " + wanted + " now; restore the deleted one under a free name with:"
                             + " lograft topic restore " + name + " --as NEW");
+        }
+        Optional<TopicImage> sealed = image.hostedTopic(step.id());
+        if (sealed.isPresent()) {
+            return TopicChange.checkNewName(image, wanted).orElseGet(() -> TopicSeal.unseal(sealed.get(), wanted));
         }
         Decision created = create(image, deleted, wanted, step.placementSeed(), step.timeMs());
         return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
@@ -125,7 +129,10 @@ public final class RestoreRules {
         return new Decision(records, created.reply());
     }
 
-    /** Groups need the epoch to lower their offsets, and the times to read added partitions from their start. */
+    /**
+     * Groups need the epoch to lower their offsets, and the times to read added partitions from their start. A topic that
+     * has lost nothing does not count as restored.
+     */
     private static TopicRecord continued(TopicRecord created, DeletedTopicRecord former, long restoredMs) {
         return new TopicRecord(
                 created.id(),
@@ -135,8 +142,8 @@ public final class RestoreRules {
                 created.configs(),
                 created.internal(),
                 former.topic().growth().withWantedReplicas(created.growth().wantedReplicaCount()),
-                former.nextEpoch(),
-                restoredMs);
+                former.hasAllTails() ? former.topic().restoredEpoch() : former.nextEpoch(),
+                former.hasAllTails() ? 0 : restoredMs);
     }
 
     /** A topic as a restore would create it. */

@@ -8,7 +8,6 @@ import io.lograft.metadata.command.MetadataCommand.PlacePartitions;
 import io.lograft.metadata.command.MetadataCommand.PlaceTopic;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
-import io.lograft.metadata.command.MetadataRecord.RemoveTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
 import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.command.TopicDefaults;
@@ -61,7 +60,7 @@ final class TopicChange {
         if (present.isPresent()) {
             return exists(command, present.get());
         }
-        if (image.topic(command.id()).isPresent()) {
+        if (image.hostedTopic(command.id()).isPresent()) {
             return Decision.refused(ErrorCode.INVALID_REQUEST, "another topic has the id " + command.id());
         }
         TopicDefaults defaults = command.defaults();
@@ -111,6 +110,16 @@ final class TopicChange {
         return new Decision(records, reply);
     }
 
+    /** The refusal of a name that no user's topic may get. */
+    static Optional<Decision> checkNewName(ClusterImage image, String name) {
+        return TopicRules.checkName(name)
+                .or(() -> InternalTopic.named(name)
+                        .filter(topic -> topic.isReservedIn(image.metadataVersion()))
+                        .map(reserved ->
+                                CommandReply.refused(ErrorCode.INVALID_TOPIC_NAME, reserved.refusalToCreate())))
+                .map(refusal -> new Decision(List.of(), refusal));
+    }
+
     static Decision delete(ClusterImage image, DeleteTopic command) {
         Optional<TopicImage> topic = image.topic(command.name())
                 .filter(found -> command.id().isEmpty() || command.id().get().equals(found.id()));
@@ -123,7 +132,7 @@ final class TopicChange {
         }
         TopicId id = topic.get().id();
         int partitionCount = topic.get().partitions().size();
-        List<MetadataRecord> records = new ArrayList<>(List.of(new RemoveTopicRecord(id, partitionCount)));
+        List<MetadataRecord> records = new ArrayList<>(TopicSeal.sealOrRemove(image, topic.get()));
         image.mirrors().link(id).ifPresent(link -> records.add(new MetadataRecord.RemoveLinkRecord(id)));
         RemoteLogChange.markerOf(image, topic.get()).ifPresent(records::add);
         return new Decision(

@@ -186,11 +186,21 @@ public final class ClusterImage {
     }
 
     /**
-     * True if only the uploaded records are left of what the topic had in that leader epoch, because it is deleted and
-     * can be restored, or was restored later.
+     * True if only the uploaded records are left of what the topic had in that leader epoch, because it was restored
+     * later without the others, or is deleted and can only be restored so.
      */
     public boolean isCutToUploadsSince(TopicId id, int leaderEpoch) {
-        return topic(id).map(topic -> topic.restoredEpoch() > leaderEpoch).orElseGet(() -> remote().isRestorable(id));
+        return topic(id)
+                .map(topic -> topic.restoredEpoch() > leaderEpoch)
+                .orElseGet(() -> remote.isRestorable(id)
+                        && (!keepsAllOfDeleted(id)
+                                || remote.deletedTopics().get(id).topic().restoredEpoch() > leaderEpoch));
+    }
+
+    /** True for a deleted topic that a restore brings back with every acknowledged record. */
+    public boolean keepsAllOfDeleted(TopicId id) {
+        return remote.isRestorable(id)
+                && (topicsById.containsKey(id) || remote.deletedTopics().get(id).hasAllTails());
     }
 
     /** For whom something is set. */
@@ -213,9 +223,24 @@ public final class ClusterImage {
         return mirrors;
     }
 
-    /** All topics, ordered by id. */
+    /** The topics that clients see, ordered by id. */
     public Collection<TopicImage> topics() {
+        return topicsById.size() == topicIdsByName.size()
+                ? hostedTopics()
+                : hostedTopics().stream().filter(topic -> !topic.isSealed()).toList();
+    }
+
+    /** The topics that have replicas, ordered by id. These include the {@linkplain SealedNames sealed} ones. */
+    public Collection<TopicImage> hostedTopics() {
         return topicsById.values();
+    }
+
+    public Optional<TopicImage> hostedTopic(TopicId id) {
+        return Optional.ofNullable(topicsById.get(id));
+    }
+
+    public Optional<PartitionImage> hostedPartition(PartitionId id) {
+        return hostedTopic(id.topic()).flatMap(topic -> topic.partition(id.partition()));
     }
 
     /** Ids of all topics, ordered by name. */
@@ -224,7 +249,7 @@ public final class ClusterImage {
     }
 
     public Optional<TopicImage> topic(TopicId id) {
-        return Optional.ofNullable(topicsById.get(id));
+        return hostedTopic(id).filter(topic -> !topic.isSealed());
     }
 
     public Optional<TopicImage> topic(String name) {
@@ -244,13 +269,13 @@ public final class ClusterImage {
 
     /** The display name of a partition, such as orders-3; by the topic's id where the topic is not known any more. */
     public String nameOf(PartitionId id) {
-        return topic(id.topic())
+        return hostedTopic(id.topic())
                 .map(topic -> topic.name() + "-" + id.partition())
                 .orElseGet(id::toString);
     }
 
     public int topicCount() {
-        return topicsById.size();
+        return topicIdsByName.size();
     }
 
     /** Number of partitions of all topics; walks over the topics. */
@@ -322,7 +347,7 @@ public final class ClusterImage {
         }
         records.addAll(remote.toRecords());
         settings.forEach((owner, configs) -> records.add(new MetadataRecord.SettingsRecord(owner, configs)));
-        for (TopicImage topic : topics()) {
+        for (TopicImage topic : hostedTopics()) {
             records.add(topic.toRecord());
             for (PartitionImage partition : topic.partitions()) {
                 records.add(partition.toRecord(topic.id()));

@@ -86,12 +86,17 @@ final class ImageBatch {
 
     void put(TopicRecord record) {
         TopicImage present = topicsById.get(record.id());
-        check(present == null || present.name().equals(record.name()), () -> "topic renamed by " + record);
+        if (present != null && !present.name().equals(record.name())) {
+            check(present.isSealed() != SealedNames.isSealed(record.name()), () -> "topic renamed by " + record);
+            topicIdsByName = topicIdsByName.minus(present.name());
+        }
         TopicId holder = topicIdsByName.get(record.name());
         check(holder == null || holder.equals(record.id()), () -> "name taken by topic " + holder + ": " + record);
         List<PartitionImage> partitions = present == null ? List.of() : present.partitions();
         topicsById = topicsById.plus(record.id(), TopicImage.of(record, partitions));
-        topicIdsByName = topicIdsByName.plus(record.name(), record.id());
+        if (!SealedNames.isSealed(record.name())) {
+            topicIdsByName = topicIdsByName.plus(record.name(), record.id());
+        }
     }
 
     void put(PartitionRecord record) {

@@ -15,8 +15,9 @@ import java.util.TreeMap;
 /**
  * A topic with its partitions, the partition of number n at index n.
  *
- * @param restoredEpoch the leader epoch at which its partitions continued after its last restore; 0 if there was none
- * @param restoredMs when this cluster last restored it after a deletion; 0 if it never has
+ * @param restoredEpoch the leader epoch at which its partitions continued after the last restore that may have lost
+ *     records; 0 if there was none
+ * @param restoredMs when this cluster last restored it after a deletion; 0 if it never has, or if that lost nothing
  */
 public record TopicImage(
         TopicId id,
@@ -47,6 +48,11 @@ public record TopicImage(
     public TopicRecord toRecord() {
         return new TopicRecord(
                 id, name, minInsyncReplicas, flushMode, configs, internal, growth, restoredEpoch, restoredMs);
+    }
+
+    /** True for a deleted topic that still has its replicas; see {@link SealedNames}. */
+    public boolean isSealed() {
+        return SealedNames.isSealed(name);
     }
 
     public TopicImage withGrowth(TopicGrowth changed) {

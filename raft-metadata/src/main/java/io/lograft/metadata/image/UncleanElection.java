@@ -28,13 +28,13 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         if (records.isPresent()) {
             for (MetadataRecord record : records.get()) {
                 if (record instanceof PartitionRecord changed) {
-                    now.topic(changed.id().topic())
+                    now.hostedTopic(changed.id().topic())
                             .ifPresent(topic -> addIfUnclean(before, topic, changed.id(), found));
                 }
             }
             return found;
         }
-        for (TopicImage topic : now.topics()) {
+        for (TopicImage topic : now.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 addIfUnclean(before, topic, new PartitionId(topic.id(), partition.partition()), found);
             }
@@ -48,7 +48,8 @@ public record UncleanElection(PartitionId partition, String topic, PartitionImag
         if (state == null || !state.isUnclean()) {
             return;
         }
-        int known = before.partition(id).map(PartitionImage::lastUncleanEpoch).orElse(-1);
+        int known =
+                before.hostedPartition(id).map(PartitionImage::lastUncleanEpoch).orElse(-1);
         if (state.lastUncleanEpoch() > known) {
             found.add(new UncleanElection(id, topic.name(), state));
         }

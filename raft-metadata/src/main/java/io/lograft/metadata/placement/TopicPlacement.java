@@ -80,7 +80,7 @@ public final class TopicPlacement {
 
     private static int start(ClusterImage image, List<BrokerId> brokers, long seed) {
         Map<BrokerId, Integer> preferred = new HashMap<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 preferred.merge(partition.replicas().get(0).broker(), 1, Integer::sum);
             }

@@ -322,6 +322,7 @@ final class CodecGoldenTest {
                         new MetadataCommand.AddPartitions("orders", 2, 0),
                         List.of(List.of(new BrokerId(0), new BrokerId(2)))),
                 new MetadataCommand.CommitRemoteLog(REF, 4, REMOTE_LOG),
+                new MetadataCommand.ConfirmTail(REF, 4, REMOTE_LOG.id()),
                 new MetadataCommand.AdvanceDeletedTopic(TOPIC, MetadataCommand.AdvanceDeletedTopic.Step.DATED, 1_000),
                 new MetadataCommand.RestoreFromStorage(new RestoreStep.Adopt(List.of(REMOTE_LOG), List.of())),
                 new MetadataCommand.AlterAccess(

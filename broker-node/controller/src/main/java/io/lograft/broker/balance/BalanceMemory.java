@@ -62,7 +62,8 @@ final class BalanceMemory {
     void observe(ClusterImage image, long nowMs) {
         Stream.of(reports, reportedMs, presences)
                 .forEach(known -> known.keySet().retainAll(image.brokers().keySet()));
-        averages.keySet().removeIf(partition -> image.topic(partition.topic()).isEmpty());
+        averages.keySet()
+                .removeIf(partition -> image.hostedTopic(partition.topic()).isEmpty());
         movedMs.values().removeIf(timeMs -> timeMs <= nowMs - REST_MS);
         for (BrokerImage broker : image.brokers().values()) {
             Presence before = presences.get(broker.id());

@@ -62,6 +62,7 @@ final class Layout {
         for (TopicId id : situation.image().topicIdsByName().values()) {
             add(situation.image().topic(id).orElseThrow());
         }
+        situation.image().hostedTopics().stream().filter(TopicImage::isSealed).forEach(this::add);
         hasRoomyDisk = takers.stream()
                 .anyMatch(
                         broker -> broker.diskFor(0, settings().relievedShare()).isPresent());

@@ -227,6 +227,7 @@ final class ControllerServiceApi extends ControllerServiceGrpc.ControllerService
             case MetadataCommand.AlterAccess alter -> true;
             case MetadataCommand.AlterIsr alter -> true;
             case MetadataCommand.CommitRemoteLog commit -> true;
+            case MetadataCommand.ConfirmTail confirm -> true;
             case MetadataCommand.AdvanceDeletedTopic advance -> true;
             case MetadataCommand.RestoreFromStorage restore -> true;
             case MetadataCommand.ReportDirectories report -> true;

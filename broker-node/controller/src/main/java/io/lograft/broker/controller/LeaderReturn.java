@@ -73,7 +73,7 @@ final class LeaderReturn {
     }
 
     private static boolean isInSync(BrokerId broker, ClusterImage image) {
-        return image.topics().stream()
+        return image.hostedTopics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .allMatch(partition ->
                         !partition.isReplica(broker) || partition.isr().contains(broker));

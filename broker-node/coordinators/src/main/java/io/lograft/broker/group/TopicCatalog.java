@@ -29,7 +29,10 @@ public interface TopicCatalog {
     /** False where the topic does not exist, or has no partition of this number. */
     boolean exists(PartitionId partition);
 
-    /** Where the partition of a deleted topic will end if it is restored; empty for any other partition. */
+    /**
+     * Where a restore will cut the partition of a deleted topic, which is {@code Long.MAX_VALUE} if it keeps all records.
+     * Empty for any other partition.
+     */
     default OptionalLong restorableEnd(PartitionId partition) {
         return OptionalLong.empty();
     }

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Tells a coordinator which topics were deleted or restored under an open transaction. Records of an open transaction
- * are never uploaded, so a restored topic lacks them all, and the transaction must not commit elsewhere.
+ * Tells a coordinator which topics were deleted without a seal under an open transaction, as all are below metadata
+ * version 7. Records of an open transaction are never uploaded, so a restore lacks them all, and the transaction must not
+ * commit elsewhere.
  */
 public interface TopicLives {
     /**
@@ -18,7 +19,7 @@ public interface TopicLives {
      *
      * @param restoredEpoch differs after each restore; 0 before the first
      */
-    record Life(String name, boolean isDeleted, int restoredEpoch) {}
+    record Life(String name, boolean isDeletedUnsealed, int restoredEpoch) {}
 
     /** Empty for a topic that is gone for good. Nothing will ever show that it lacks records. */
     Optional<Life> find(TopicId topic);
@@ -38,7 +39,7 @@ public interface TopicLives {
     default Optional<String> lostBy(TransactionalIdImage.Open open) {
         return topicsOf(open.participants())
                 .flatMap(topic -> find(topic)
-                        .filter(life -> life.isDeleted()
+                        .filter(life -> life.isDeletedUnsealed()
                                 || life.restoredEpoch() > open.restoredEpochs().getOrDefault(topic, 0))
                         .stream())
                 .map(Life::name)

@@ -415,6 +415,29 @@ public final class LogDirectory implements AutoCloseable {
         forgetCheckpoints(name);
     }
 
+    /** Gives a closed log a free name, durably. Its checkpoints are valid under both names while it changes. */
+    public void renamePartition(TopicPartition from, TopicPartition to) throws IOException {
+        journals.keepFor(from.toString());
+        List.of(recoveryPoints, highWatermarks, logStarts).forEach(table -> table.copy(from, to));
+        checkpoint(Map.of());
+        store.rename(from.toString(), to.toString());
+        try {
+            store.syncDirectory("");
+        } catch (IOException failed) {
+            store.rename(to.toString(), from.toString());
+            throw failed;
+        }
+        forgetCheckpoints(from);
+    }
+
+    /** Makes a complete copy the log of a free name. Its checkpoints are given up, as its former name may be in use. */
+    public void adopt(String copy, TopicPartition name) throws IOException {
+        forgetCheckpoints(name);
+        checkpoint(Map.of());
+        store.rename(copy, name.toString());
+        store.syncDirectory("");
+    }
+
     /** As {@link #deletePartition}, but the files are left to {@link DamagedLogs}. */
     public void setAside(TopicPartition name, TopicId topicId) throws IOException {
         journals.keepFor(name.toString());
@@ -460,14 +483,17 @@ public final class LogDirectory implements AutoCloseable {
      * is to be told ({@link PartitionLog#recorded}).
      */
     public void checkpoint(Map<TopicPartition, Checkpoint> partitions) throws IOException {
-        partitions.forEach((name, checkpoint) -> {
-            recoveryPoints.put(name, checkpoint.recoveryPoint().offset());
-            highWatermarks.put(name, checkpoint.highWatermark());
-            logStarts.put(name, checkpoint.logStartOffset());
-        });
+        partitions.forEach(this::noteCheckpoint);
         recoveryPoints.writeIfChanged(store);
         highWatermarks.writeIfChanged(store);
         logStarts.writeIfChanged(store);
+    }
+
+    /** Takes a checkpoint that is written with the next ones. */
+    public void noteCheckpoint(TopicPartition name, Checkpoint checkpoint) {
+        recoveryPoints.put(name, checkpoint.recoveryPoint().offset());
+        highWatermarks.put(name, checkpoint.highWatermark());
+        logStarts.put(name, checkpoint.logStartOffset());
     }
 
     /** Marks the directory as one whose fsync failed under this boot id; as far as the disk still lets it. */

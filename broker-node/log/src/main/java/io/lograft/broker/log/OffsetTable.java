@@ -62,6 +62,14 @@ final class OffsetTable {
         isChanged |= before == null || before != offset;
     }
 
+    void copy(TopicPartition from, TopicPartition to) {
+        if (offsets.containsKey(from)) {
+            put(to, offsets.get(from));
+        } else {
+            remove(to);
+        }
+    }
+
     void remove(TopicPartition name) {
         if (offsets.remove(name) != null) {
             isChanged = true;

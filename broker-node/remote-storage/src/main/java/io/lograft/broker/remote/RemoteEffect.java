@@ -38,6 +38,9 @@ public sealed interface RemoteEffect {
     /** Proposes a pointer to the quorum. */
     record Commit(MetadataRecord.RemoteLogRecord pointer) implements RemoteEffect {}
 
+    /** Tells the quorum that a sealed partition has uploaded all its records. */
+    record ConfirmTail() implements RemoteEffect {}
+
     /** Lists the partition's keys, and loads the pages among these entries. */
     record ListKeys(String prefix, List<RemoteObject> entries) implements RemoteEffect {}
 

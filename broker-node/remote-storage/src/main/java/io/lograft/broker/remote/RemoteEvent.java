@@ -9,8 +9,13 @@ import java.util.List;
 
 /** What a {@link RemoteLog} is told. Each event but {@link Looked} answers its last effect. */
 public sealed interface RemoteEvent {
-    /** The present state of the partition, about once a second and after each answer. */
-    record Looked(LocalLog log, MetadataRecord.RemoteLogRecord pointer, Manifest.Topic topic, long wallMs)
+    /**
+     * The present state of the partition, about once a second and after each answer.
+     *
+     * @param owesTail its topic is sealed, and the quorum waits for its {@link RemoteEffect.ConfirmTail}
+     */
+    record Looked(
+            LocalLog log, MetadataRecord.RemoteLogRecord pointer, Manifest.Topic topic, long wallMs, boolean owesTail)
             implements RemoteEvent {}
 
     record ManifestLoaded(Manifest manifest) implements RemoteEvent {}

@@ -242,7 +242,17 @@ public final class RemoteLog {
             overdueOffset = policy.isIntervalOver() ? log.stableOffset() : overdueOffset;
             return Optional.of(upload(new Drafting(present, present.endOffset() + 1), log));
         }
-        return Optional.empty();
+        return policy.look().owesTail() ? finishTail(present, policy, nowMs) : Optional.empty();
+    }
+
+    /** Uploads end below uncommitted records and open transactions. So both have ended once they reach the log's end. */
+    private Optional<RemoteEffect> finishTail(ManifestDraft present, RemotePolicy policy, long nowMs) {
+        long endOffset = policy.look().log().segments().getLast().nextOffset();
+        if (pointer.extent().endOffset() >= endOffset) {
+            return Optional.of(new RemoteEffect.ConfirmTail());
+        }
+        // A log whose records have all expired has nothing to upload but the offset at which it continues.
+        return present.endOffset() >= endOffset ? Optional.of(propose(present, policy, nowMs)) : Optional.empty();
     }
 
     private ManifestDraft emptyDraft(RemotePolicy policy) {

@@ -44,7 +44,7 @@ record RemotePolicy(RemoteEvent.Looked look, RemoteLimits limits) {
         long from = Math.max(extent().endOffset(), log().startOffset());
         return copies()
                 && log().stableOffset() > from
-                && (isIntervalOver() || log().stableBytesFrom(from) >= limits.objectBytes());
+                && (look.owesTail() || isIntervalOver() || log().stableBytesFrom(from) >= limits.objectBytes());
     }
 
     /** An upload time in the future comes from a wrong clock, and must not stop uploads. */

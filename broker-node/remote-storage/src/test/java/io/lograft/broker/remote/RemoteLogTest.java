@@ -51,7 +51,7 @@ final class RemoteLogTest {
                 true,
                 Long.MAX_VALUE);
         List<RemoteEffect> effects = new ArrayList<>();
-        leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1), 0, effects);
+        leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1, false), 0, effects);
         return effects.getFirst();
     }
 
@@ -71,7 +71,7 @@ final class RemoteLogTest {
                     true,
                     heldFrom);
             List<RemoteEffect> effects = new ArrayList<>();
-            leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1_000), 0, effects);
+            leader.on(new RemoteEvent.Looked(log, pointer, TOPIC, 1_000, false), 0, effects);
 
             assertThat(leader.expiredBelow()).hasValue(LOG_END);
             assertThat(effects.getFirst())

@@ -286,7 +286,7 @@ public final class TieredBroker implements Clock {
     }
 
     private int leaderEpoch() {
-        return image.partition(ORDERS).map(PartitionImage::leaderEpoch).orElse(-1);
+        return image.hostedPartition(ORDERS).map(PartitionImage::leaderEpoch).orElse(-1);
     }
 
     private CompletableFuture<CommandReply> propose(MetadataCommand command) {
@@ -333,12 +333,27 @@ public final class TieredBroker implements Clock {
         settle();
     }
 
-    /** Deletes the topic, and with it the replica. */
-    public void deleteTopic() {
+    /** Deletes the topic, whose replica stays until it has uploaded all records. */
+    public void sealTopic() {
         assertThat(submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()))
                         .isOk())
                 .isTrue();
+    }
+
+    /** Deletes the topic, and with it the replica, as metadata versions below 7 do. */
+    public void deleteTopic() {
+        deleteUnsealed("orders");
         dropDisk();
+    }
+
+    public void deleteUnsealed(String name) {
+        TopicId id = image.topic(name).orElseThrow().id();
+        assertThat(submit(new MetadataCommand.DeleteTopic(name, Optional.empty()))
+                        .isOk())
+                .isTrue();
+        image.hostedTopic(id)
+                .ifPresent(topic -> apply(List.of(new MetadataRecord.RemoveTopicRecord(
+                        id, topic.partitions().size()))));
     }
 
     /** The replica's files are gone. */
@@ -391,7 +406,7 @@ public final class TieredBroker implements Clock {
 
     private void apply(List<MetadataRecord> records) {
         image = image.apply(image.index() + 1, records);
-        image.topic(ORDERS.topic()).ifPresent(topic -> {
+        image.hostedTopic(ORDERS.topic()).ifPresent(topic -> {
             ReplicaSpec spec = new ReplicaSpec(
                     ORDERS,
                     new TopicPartition("orders", 0),

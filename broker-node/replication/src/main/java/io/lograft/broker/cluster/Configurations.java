@@ -55,10 +55,11 @@ final class Configurations {
                 partition.lastUncleanEpoch());
         SortedMap<String, String> settings = RuntimeSettings.effective(image, topic, self);
         Optional<TopicLink> link = image.mirrors().readOnlyLink(topic.id());
-        if (link.flatMap(found -> image.mirrors().named(found.mirror()))
-                .filter(mirror -> !mirror.keepsRecords())
-                .isPresent()) {
-            // The log start follows the source's, so the topic's retention begins when it becomes writable.
+        if (topic.isSealed()
+                || link.flatMap(found -> image.mirrors().named(found.mirror()))
+                        .filter(mirror -> !mirror.keepsRecords())
+                        .isPresent()) {
+            // Retention begins when the topic becomes writable. Until then a mirror's start follows the source's.
             settings.put(RetentionSettingTable.RETENTION_MS.topicKey(), "-1");
             settings.put(RetentionSettingTable.RETENTION_BYTES.topicKey(), "-1");
         }

@@ -7,6 +7,7 @@ import io.lograft.metadata.command.ReplicaAssignment;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.SealedNames;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
@@ -70,7 +71,7 @@ public final class LostReplicas {
     /** The present partitions of these names: a directory that has lost its topic id may be one of them. */
     public static Set<PartitionId> byName(ClusterImage image, Set<TopicPartition> names) {
         Set<PartitionId> found = new HashSet<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (names.contains(new TopicPartition(topic.name(), partition.partition()))) {
                     found.add(new PartitionId(topic.id(), partition.partition()));
@@ -80,12 +81,21 @@ public final class LostReplicas {
         return found;
     }
 
+    /** The partitions that had this name before they were sealed or restored. Files without an id cannot follow them. */
+    public static Stream<PartitionId> byFormerName(ClusterImage image, TopicPartition name) {
+        return image.hostedTopics().stream()
+                .filter(topic -> !topic.name().equals(name.topic()))
+                .filter(topic -> SealedNames.belongsTo(name.topic(), topic.id())
+                        || topic.name().equals(SealedNames.of(name.topic(), topic.id())))
+                .map(topic -> new PartitionId(topic.id(), name.partition()));
+    }
+
     /**
      * Whether others go on without this replica: another broker that is live holds every committed record. If not, a
      * damaged replica is better than none.
      */
     public static boolean canBeSpared(ClusterImage image, BrokerId self, PartitionId id) {
-        return image.partition(id)
+        return image.hostedPartition(id)
                 .filter(partition -> Stream.concat(partition.isr().stream(), partition.eligible().stream())
                         .filter(member -> !member.equals(self))
                         .flatMap(member -> image.broker(member).stream())
@@ -97,7 +107,7 @@ public final class LostReplicas {
     public static List<LostReplica> ofDamaged(ClusterImage image, BrokerId self, Set<PartitionId> damaged) {
         List<LostReplica> lost = new ArrayList<>();
         for (PartitionId id : damaged) {
-            image.partition(id)
+            image.hostedPartition(id)
                     .filter(partition -> isCountedOn(partition, self))
                     .ifPresent(partition -> lost.add(new LostReplica(id, LostReplica.Cause.DISK, -1, 0)));
         }
@@ -112,7 +122,7 @@ public final class LostReplicas {
     public static List<LostReplica> find(
             ClusterImage image, BrokerId self, List<Directory> directories, boolean isComplete) {
         List<LostReplica> lost = new ArrayList<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 // The next leader is chosen by reports, so one that is wrong by now is replaced.
                 boolean hasReported = partition.lostMembers().stream()

@@ -100,7 +100,7 @@ public final class ReplicaFeed implements ImageListener {
     }
 
     private static boolean concernsAll(TopicId topic, ClusterImage now, Set<PartitionId> concerned) {
-        now.topic(topic)
+        now.hostedTopic(topic)
                 .map(TopicImage::partitions)
                 .orElse(List.of())
                 .forEach(partition -> concerned.add(new PartitionId(topic, partition.partition())));
@@ -109,7 +109,7 @@ public final class ReplicaFeed implements ImageListener {
 
     private Set<PartitionId> ownPartitions(ClusterImage image) {
         Set<PartitionId> own = new HashSet<>();
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isReplica(self)) {
                     own.add(new PartitionId(topic.id(), partition.partition()));
@@ -122,7 +122,7 @@ public final class ReplicaFeed implements ImageListener {
     private Map<PartitionId, DirectoryId> directories(ClusterImage image) {
         Map<PartitionId, DirectoryId> directories = new HashMap<>();
         ownPartitions(image)
-                .forEach(id -> image.partition(id).ifPresent(found -> directories.put(id, directory(found))));
+                .forEach(id -> image.hostedPartition(id).ifPresent(found -> directories.put(id, directory(found))));
         return directories;
     }
 
@@ -140,7 +140,7 @@ public final class ReplicaFeed implements ImageListener {
     }
 
     private void feed(ClusterImage now, PartitionId id) {
-        Optional<TopicImage> topic = now.topic(id.topic());
+        Optional<TopicImage> topic = now.hostedTopic(id.topic());
         Optional<PartitionImage> partition =
                 topic.flatMap(t -> t.partition(id.partition())).filter(p -> p.isReplica(self));
         if (partition.isEmpty()) {
@@ -148,10 +148,7 @@ public final class ReplicaFeed implements ImageListener {
             return;
         }
         ReplicaSpec spec = Configurations.spec(now, topic.get(), partition.get(), self, defaults);
-        if (told.containsKey(id) && !told.get(id).name().equals(spec.name())) {
-            // This broker has missed the deletion of a topic that is restored under another name.
-            remove(id);
-        }
+
         if (!spec.equals(told.put(id, spec))) {
             host.configure(spec, directory(partition.get()));
         }

@@ -101,7 +101,7 @@ final class DirectoryChooser {
                 .collect(Collectors.partitioningBy(
                         runtime -> controller
                                 .image()
-                                .partition(runtime.id())
+                                .hostedPartition(runtime.id())
                                 .filter(partition -> partition.isr().contains(self))
                                 .isPresent(),
                         Collectors.mapping(runtime -> runtime.log().sizeBytes(), Collectors.toList())));

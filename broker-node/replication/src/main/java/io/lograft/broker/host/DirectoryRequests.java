@@ -43,7 +43,7 @@ final class DirectoryRequests {
     Optional<DirectoryId> assigned(PartitionId id) {
         return controller
                 .image()
-                .partition(id)
+                .hostedPartition(id)
                 .flatMap(
                         partition -> partition.replica(controller.registration().id()))
                 .map(ReplicaAssignment::directory);

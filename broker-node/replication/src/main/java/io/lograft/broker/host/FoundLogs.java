@@ -99,6 +99,11 @@ public record FoundLogs(Map<PartitionId, PartitionLog> logs, Map<TopicPartition,
             }
         });
         damaged.addAll(LostReplicas.byName(image, nameless));
+        files.keySet().stream()
+                .filter(name -> files.get(name).id().isEmpty())
+                .flatMap(name -> LostReplicas.byFormerName(image, name))
+                .filter(id -> !logs.containsKey(id))
+                .forEach(damaged::add);
         return new LostReplicas.Directory(storage.directoryId(), storage.found(), states, damaged);
     }
 }

@@ -24,11 +24,13 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,7 +62,11 @@ public final class HostedReplicas implements ReplicaKeeper {
     private final Set<TopicPartition> troubled = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Map<DirectoryId, FoundLogs>> recovered = new CompletableFuture<>();
-    private final Renames renames = new Renames();
+    private final Renames renames = new Renames(this::life);
+
+    private final Queue<Renames.Step> dueSteps = new ArrayDeque<>();
+    private boolean isTakingSteps;
+
     /** Later changes of the metadata are left to the next start. */
     private volatile boolean isStopping;
 
@@ -119,33 +125,26 @@ public final class HostedReplicas implements ReplicaKeeper {
     @Override
     public void removeUnknown(Map<PartitionId, DirectoryId> known) {
         for (TopicPartition name : List.copyOf(lives.keySet())) {
-            on(name, new LifeEvent.Admitted(isRenamed(name) ? Map.of() : known));
+            on(name, new LifeEvent.Admitted(known));
+            renames.admitted(name);
         }
         hosts.usable()
                 .forEach(host -> host.replicas().dropCopies(id -> !host.id().equals(known.get(id))));
         hosts.usable().forEach(host -> host.replicas().setAsideLogs().drop(id -> !known.containsKey(id)));
     }
 
-    /** True if the files of this name are those of a deleted topic that is restored under another name. */
-    private boolean isRenamed(TopicPartition name) {
-        return lives.get(name).life().idleIds().stream()
-                .flatMap(id -> controller.image().topic(id.topic()).stream())
-                .anyMatch(topic -> !topic.name().equals(name.topic()));
-    }
-
     @Override
     public void configure(ReplicaSpec spec, DirectoryId directory) {
-        LifeEvent.Wanted wanted = new LifeEvent.Wanted(spec, directory);
-        if (!isStopping && !renames.postpones(wanted)) {
-            on(spec.name(), wanted);
+        if (!isStopping) {
+            renames.wanted(new LifeEvent.Wanted(spec, directory));
+            take(List.of());
         }
     }
 
     @Override
     public void remove(PartitionId partition, TopicPartition name) {
         if (!isStopping) {
-            renames.removed(partition, name);
-            on(name, new LifeEvent.Unwanted(partition));
+            on(renames.removed(partition).orElse(name), new LifeEvent.Unwanted(partition));
             dropDamaged(partition);
         }
     }
@@ -176,6 +175,30 @@ public final class HostedReplicas implements ReplicaKeeper {
     }
 
     void on(TopicPartition name, LifeEvent event) {
+        take(List.of(new Renames.Step(name, event)));
+    }
+
+    /** Also takes the steps that follow. An effect may be answered at once, and its life is not at rest then. */
+    private void take(List<Renames.Step> steps) {
+        dueSteps.addAll(steps);
+        if (isTakingSteps) {
+            return;
+        }
+        isTakingSteps = true;
+        try {
+            for (Optional<Renames.Step> step = nextStep(); step.isPresent(); step = nextStep()) {
+                tell(step.get().name(), step.get().event());
+            }
+        } finally {
+            isTakingSteps = false;
+        }
+    }
+
+    private Optional<Renames.Step> nextStep() {
+        return Optional.ofNullable(dueSteps.poll()).or(() -> isStopping ? Optional.empty() : renames.next());
+    }
+
+    private void tell(TopicPartition name, LifeEvent event) {
         // One change of the metadata may concern thousands of replicas.
         loop.checkIn();
         Hosted hosted = lives.computeIfAbsent(name, this::newLife);
@@ -196,12 +219,11 @@ public final class HostedReplicas implements ReplicaKeeper {
         if (hosted.life().isOver()) {
             lives.remove(name);
         }
-        renames.released(name, hosted.life().place().map(Place::id))
-                .forEach(wanted -> configure(wanted.spec(), wanted.directory()));
+        renames.changed(name);
     }
 
     private Hosted newLife(TopicPartition name) {
-        ReplicaLife life = new ReplicaLife();
+        ReplicaLife life = new ReplicaLife(name);
         return new Hosted(
                 life,
                 new Driver<>(
@@ -255,6 +277,12 @@ public final class HostedReplicas implements ReplicaKeeper {
                                 new LifeEvent.Halted(controller.registration().epoch())));
             case LifeEffect.Stop stop ->
                 FileWork.then(host.stop(place.id()), loop, () -> on(name, new LifeEvent.Stopped()));
+            case LifeEffect.Rename rename ->
+                FileWork.then(
+                        host.rename(place.id(), name, rename.to()),
+                        loop,
+                        nothing -> take(renames.renamed(name, rename)),
+                        failed -> renameFailed(name, rename, failed));
             case LifeEffect.Delete delete ->
                 awaitFreeName(host.delete(name, place.id().topic()), name, place);
             case LifeEffect.SetAside aside -> awaitFreeName(host.setAside(name, place.id()), name, place);
@@ -276,6 +304,7 @@ public final class HostedReplicas implements ReplicaKeeper {
         switch (effect) {
             case LifeEffect.Open open -> on(name, new LifeEvent.OpenFailed(Obstacle.FAILED_DIRECTORY, ""));
             case LifeEffect.Stop stop -> on(name, new LifeEvent.Stopped());
+            case LifeEffect.Rename rename -> take(renames.renamed(name, rename));
             case LifeEffect.Delete _, LifeEffect.SetAside _ ->
                 on(name, new LifeEvent.Deleted(effect.place().directory()));
             case LifeEffect.Configure _, LifeEffect.Halt _, LifeEffect.DropCopy _, LifeEffect.AwaitRoom _ ->
@@ -298,14 +327,34 @@ public final class HostedReplicas implements ReplicaKeeper {
         }
     }
 
+    /** Files in a failed directory keep their name until the next start, and their replica is offline under the new one. */
+    private void renameFailed(TopicPartition name, LifeEffect.Rename rename, IOException failed) {
+        boolean isOfDirectory = !(failed instanceof DiskFullException || Ports.StorageFailures.isOfOneReplica(failed));
+        if (isOfDirectory && failDirectory(name, rename.place(), failed)) {
+            take(renames.renamed(name, rename));
+            return;
+        }
+        renames.release(rename.to());
+        if (isOfDirectory) {
+            on(name, new LifeEvent.OpenFailed(Obstacle.UNUSABLE_FILES, DiskFault.inWords(failed)));
+        } else {
+            openFailed(name, rename.place(), failed);
+        }
+    }
+
+    /** Returns true if the directory is out of use afterwards. */
+    private boolean failDirectory(TopicPartition name, Place place, IOException failed) {
+        hosts.fail(place.directory(), name.toString(), failed);
+        return hosts.usable().stream().noneMatch(host -> host.id().equals(place.directory()));
+    }
+
     /** Files in a failed directory are not tried again; the next start finds them. */
     private void deleteFailed(TopicPartition name, Place place, IOException failed) {
         if (DiskFault.of(failed) == DiskFault.FILE) {
             on(name, new LifeEvent.DeleteFailed(place.directory(), DiskFault.inWords(failed)));
             return;
         }
-        hosts.fail(place.directory(), name.toString(), failed);
-        if (hosts.usable().stream().noneMatch(host -> host.id().equals(place.directory()))) {
+        if (failDirectory(name, place, failed)) {
             // As with a directory that could not be opened, its files keep no replica from beginning elsewhere.
             on(name, new LifeEvent.Deleted(place.directory()));
         }

@@ -115,6 +115,9 @@ public final class ReplicaHost {
     /** Replicas that have stopped for a move, until their logs are closed. */
     private final List<PartitionRuntime> releasing = new ArrayList<>();
 
+    /** The names under which moves have left complete copies here. */
+    private final Map<PartitionId, TopicPartition> copyNames = new HashMap<>();
+
     private boolean hasUnflushedLog;
     private boolean isClosed;
 
@@ -151,6 +154,7 @@ public final class ReplicaHost {
                     directory.beginWriting();
                     journal.begin(directory);
                     copies.giveAwayUnfinished();
+                    copyNames.putAll(copies.list());
                     setAsideLogs.find();
                     return FoundLogs.recover(directory, config, clock, round("opened"));
                 })
@@ -206,11 +210,16 @@ public final class ReplicaHost {
         requireOpen();
         TopicPartition name = spec.name();
         TopicId topic = spec.id().topic();
+        TopicPartition copyName = copyNames.get(spec.id());
         if (copies.has(name, topic)) {
             // The metadata name this copy; a log beside it is older.
             deleteNow(name, topic);
             copies.promote(name, topic);
+        } else if (copyName != null && copies.has(copyName, topic)) {
+            deleteNow(name, topic);
+            directory.adopt(FutureReplicas.directoryName(copyName, topic), name);
         }
+        copyNames.remove(spec.id());
         if (recovered.containsKey(name) && recovered.get(name).topicId().equals(topic)) {
             return Optional.of(recovered.remove(name));
         }
@@ -283,6 +292,33 @@ public final class ReplicaHost {
         }
     }
 
+    /** Executes {@link LifeEffect.Rename}. */
+    CompletableFuture<Void> rename(PartitionId id, TopicPartition from, TopicPartition to) {
+        return replica(id)
+                .map(runtime -> closeReplica(runtime, () -> {}))
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(closed -> write(() -> renameNow(id.topic(), from, to)));
+    }
+
+    private void renameNow(TopicId topic, TopicPartition from, TopicPartition to) throws IOException {
+        PartitionLog idle = recovered.remove(from);
+        if (idle != null) {
+            try {
+                directory.noteCheckpoint(from, closeIdle(idle));
+            } catch (IOException failed) {
+                hasUnflushedLog = true;
+                idle.abandon();
+                throw failed;
+            }
+        }
+        // No replica claims what a former topic has left under the new name.
+        deleteNow(to, topic);
+        if (directory.store().exists(from.toString())) {
+            directory.renamePartition(from, to);
+            LOG.info("{} is called {} now", from, to);
+        }
+    }
+
     /** Runs the task on the storage thread once the disk has room. */
     void whenRoom(Runnable task) {
         storage.execute(() -> awaitingRoom.add(task));
@@ -317,20 +353,25 @@ public final class ReplicaHost {
 
     /** Stops a replica, and closes and checkpoints its log, so that a copy of it can be completed. */
     CompletableFuture<LogDirectory.Checkpoint> release(PartitionRuntime runtime) {
+        return closeReplica(runtime, () -> directory.checkpoint(Map.of()));
+    }
+
+    private CompletableFuture<LogDirectory.Checkpoint> closeReplica(PartitionRuntime runtime, FileWork.Step then) {
         return FileWork.supply(storage, () -> {
                     releasing.add(runtime);
                     return takeOut(runtime);
                 })
                 .thenCompose(Function.identity())
-                .thenCompose(stopped -> FileWork.supply(storage, () -> closeAndRecord(runtime)));
+                .thenCompose(stopped -> FileWork.supply(storage, () -> closeAndRecord(runtime, then)));
     }
 
-    private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped) throws IOException {
+    private LogDirectory.Checkpoint closeAndRecord(PartitionRuntime stopped, FileWork.Step then) throws IOException {
         requireOpen();
         releasing.remove(stopped);
         try {
             LogDirectory.Checkpoint point = stopped.storage().closeLog();
-            directory.checkpoint(Map.of(stopped.topicPartition(), point));
+            directory.noteCheckpoint(stopped.topicPartition(), point);
+            then.run();
             return point;
         } catch (IOException failed) {
             hasUnflushedLog = true;
@@ -341,8 +382,11 @@ public final class ReplicaHost {
     }
 
     /** The checkpoint of a complete copy has to be durable before the metadata name the copy. */
-    CompletableFuture<Void> recordCopy(TopicPartition name, LogDirectory.Checkpoint point) {
-        return write(() -> directory.checkpoint(Map.of(name, point)));
+    CompletableFuture<Void> recordCopy(PartitionId id, TopicPartition name, LogDirectory.Checkpoint point) {
+        return write(() -> {
+            copyNames.put(id, name);
+            directory.checkpoint(Map.of(name, point));
+        });
     }
 
     /** Deletes the complete copies of these replicas. */
@@ -367,7 +411,8 @@ public final class ReplicaHost {
 
     private void dropCopyNow(PartitionId id, TopicPartition name) {
         try {
-            copies.giveAway(name, id.topic());
+            copies.giveAway(copyNames.getOrDefault(id, name), id.topic());
+            copyNames.remove(id);
             purger.begin();
         } catch (IOException failed) {
             ports.failures().report(id, name, failed);

@@ -151,7 +151,7 @@ final class ReplicaMove {
                     boolean isTruncated = point.recoveryPoint().truncations()
                             != before.recoveryPoint().truncations();
                     return FileWork.execute(means.thread(), () -> copy.finish(isTruncated))
-                            .thenCompose(copied -> move.to().replicas().recordCopy(move.name(), point));
+                            .thenCompose(copied -> move.to().replicas().recordCopy(move.id(), move.name(), point));
                 });
         FileWork.then(
                 complete,

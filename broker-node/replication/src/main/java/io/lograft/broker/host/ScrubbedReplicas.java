@@ -22,7 +22,7 @@ record ScrubbedReplicas(ControllerLink controller, DirectoryHosts.Host host) imp
     public Optional<Others> others(PartitionId id) {
         ClusterImage image = controller.image();
         BrokerId self = controller.registration().id();
-        return image.partition(id)
+        return image.hostedPartition(id)
                 .filter(partition -> partition
                         .replica(self)
                         .filter(own -> own.directory().equals(host.id()))
@@ -37,7 +37,7 @@ record ScrubbedReplicas(ControllerLink controller, DirectoryHosts.Host host) imp
                     return new Others(
                             live,
                             live.stream().filter(partition.isr()::contains).toList(),
-                            image.topic(id.topic()).orElseThrow().minimum(partition));
+                            image.hostedTopic(id.topic()).orElseThrow().minimum(partition));
                 });
     }
 }

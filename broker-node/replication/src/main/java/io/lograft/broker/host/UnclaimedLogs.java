@@ -38,7 +38,7 @@ public final class UnclaimedLogs {
         String place = "unclaimed/" + image.index();
         Set<TopicPartition> damaged = new TreeSet<>(found.damaged());
         for (Map.Entry<String, PartitionId> log : logsIn(storage.directory()).entrySet()) {
-            boolean isClaimed = image.partition(log.getValue())
+            boolean isClaimed = image.hostedPartition(log.getValue())
                     .flatMap(partition -> partition.replica(self))
                     .filter(replica -> replica.directory().equals(storage.directoryId()))
                     .isPresent();

@@ -77,6 +77,7 @@ public final class LocalReplicas {
 
     public List<Leader> leaders() {
         return partitions.all().stream()
+                .filter(partition -> !partition.isSealed())
                 .flatMap(partition -> asLeader(partition).stream())
                 .toList();
     }

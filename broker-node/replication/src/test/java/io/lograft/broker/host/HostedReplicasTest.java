@@ -27,6 +27,7 @@ import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.image.SealedNames;
 import io.lograft.model.BrokerId;
 import io.lograft.model.FlushMode;
 import io.lograft.model.PartitionId;
@@ -607,6 +608,111 @@ final class HostedReplicasTest {
         broker.releaseThreads();
         assertThat(broker.running(renamed).name()).isEqualTo("before-0");
         assertThat(files.list("")).contains("before-0").doesNotContain("orders-0");
+    }
+
+    // ---- another name
+
+    private static ReplicaSpec sealed(ReplicaSpec replica) {
+        TopicId id = replica.id().topic();
+        return spec(SealedNames.of(replica.name().topic(), id), (int) id.low(), HostFixture.BROKER_EPOCH, true);
+    }
+
+    private void assertRuns(ReplicaSpec replica, long endOffset) {
+        PartitionRuntime runtime = broker.registry.findHosted(replica.id()).orElseThrow();
+        assertThat(runtime.topicPartition()).isEqualTo(replica.name());
+        assertThat(runtime.log().logEndOffset()).isEqualTo(endOffset);
+    }
+
+    private void admit(ReplicaSpec one, ReplicaSpec other) {
+        broker.replicas.removeUnknown(Map.of(one.id(), broker.first.id, other.id(), broker.first.id));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSealedReplicaKeepsItsLogAndLeavesItsNameToANewTopic(boolean wasAway) throws IOException {
+        if (wasAway) {
+            broker.stop();
+            broker.start();
+            admit(OLD, NEW);
+        }
+        broker.configure(NEW);
+        broker.configure(sealed(OLD));
+
+        assertRuns(sealed(OLD), 2);
+        assertRuns(NEW, 0);
+        assertThat(broker.registry.find(OLD.id())).as("for clients").isEmpty();
+        assertThat(broker.stop()).isCompleted();
+        assertThat(broker.first.isMarkedClean()).isTrue();
+    }
+
+    @Test
+    void twoReplicasExchangeTheirNames() {
+        ReplicaSpec first = spec("other", 1, HostFixture.BROKER_EPOCH, true);
+        ReplicaSpec second = spec("orders", 3, HostFixture.BROKER_EPOCH, true);
+        broker.configure(OTHER);
+        broker.configure(first);
+        broker.configure(second);
+
+        assertRuns(first, 2);
+        assertRuns(second, 0);
+    }
+
+    @Test
+    void aRestoreMayOvertakeTheRenaming() {
+        broker.held.add("partition-0");
+        broker.configure(sealed(OLD));
+        broker.configure(OLD);
+        broker.releaseThreads();
+
+        assertRuns(OLD, 2);
+    }
+
+    @Test
+    void aPurgeMayOvertakeTheRenaming() throws IOException {
+        broker.held.add("partition-0");
+        broker.configure(sealed(OLD));
+        broker.remove(sealed(OLD));
+        broker.releaseThreads();
+
+        assertThat(broker.registry.all()).isEmpty();
+        assertThat(files.list("")).doesNotContain("orders-0", sealed(OLD).name().toString());
+    }
+
+    @Test
+    void aRenamingThatFailsKeepsTheLogAndIsRepeated() {
+        broker.first.isDenied = path -> path.startsWith("recovery-point");
+        broker.configure(sealed(OLD));
+        broker.configure(NEW);
+        assertThat(broker.registry.all()).isEmpty();
+
+        allowAll();
+        assertRuns(sealed(OLD), 2);
+        assertRuns(NEW, 0);
+    }
+
+    @Test
+    void damagedFilesFollowTheirTopicAndFreeTheName() throws IOException {
+        restartWithACutSegment();
+        admit(OLD, NEW);
+        broker.configure(sealed(OLD));
+        broker.configure(NEW);
+
+        assertRuns(NEW, 0);
+        assertThat(broker.registry.findHosted(OLD.id())).isEmpty();
+        assertThat(files.exists(sealed(OLD).name() + "/00000000000000000001.log"))
+                .isTrue();
+    }
+
+    @Test
+    void theCopyOfAnInterruptedMoveIsFoundUnderItsFormerName() throws IOException {
+        broker.stop();
+        files.rename("orders-0", "orders-0." + OLD.id().topic() + "-future");
+        broker.start();
+        admit(OLD, NEW);
+        broker.configure(NEW);
+        broker.configure(sealed(OLD));
+
+        assertRuns(sealed(OLD), 2);
     }
 
     // ---- the stop

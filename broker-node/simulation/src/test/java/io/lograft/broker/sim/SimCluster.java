@@ -697,7 +697,7 @@ public final class SimCluster {
     /** All partitions; none while the users' topic is being made anew. */
     public List<PartitionId> partitions() {
         if (tenant.isPresent()) {
-            return quorum.image().topics().stream()
+            return quorum.image().hostedTopics().stream()
                     .flatMap(topic -> topic.partitions().stream()
                             .map(partition -> new PartitionId(topic.id(), partition.partition())))
                     .sorted()
@@ -723,9 +723,9 @@ public final class SimCluster {
         return id < 1 ? null : machine(id).process();
     }
 
-    /** The partition as the quorum knows it now; empty once its topic is deleted. */
+    /** The partition as the quorum knows it now; empty once its replicas are deleted. */
     Optional<PartitionImage> partitionImage(PartitionId partition) {
-        return quorum.image().partition(partition);
+        return quorum.image().hostedPartition(partition);
     }
 
     /** For people, and unique: the how manieth topic of that name, and the partition. */
@@ -735,7 +735,7 @@ public final class SimCluster {
 
     TopicPartition topicPartition(PartitionId partition) {
         return new TopicPartition(
-                quorum.image().topic(partition.topic()).orElseThrow().name(), partition.partition());
+                quorum.image().hostedTopic(partition.topic()).orElseThrow().name(), partition.partition());
     }
 
     FlushMode wantedMode() {

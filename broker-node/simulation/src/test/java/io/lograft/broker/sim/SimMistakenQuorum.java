@@ -47,7 +47,7 @@ final class SimMistakenQuorum {
             case LEADER_EPOCH_REUSED -> mapped(decision, record -> withOldEpoch(image, record));
             case STALE_POINTERS_COMMITTED ->
                 command instanceof MetadataCommand.CommitRemoteLog commit
-                                && image.partition(commit.log().id()).isPresent()
+                                && image.hostedPartition(commit.log().id()).isPresent()
                         ? new Decision(List.of(commit.log()), CommandReply.OK)
                         : decision;
             default -> decision;
@@ -63,7 +63,7 @@ final class SimMistakenQuorum {
         List<MetadataRecord> records = new ArrayList<>(decision.records());
         for (int i = 0; i < alter.proposals().size(); i++) {
             IsrProposal proposal = alter.proposals().get(i);
-            Optional<PartitionImage> partition = image.partition(proposal.partition());
+            Optional<PartitionImage> partition = image.hostedPartition(proposal.partition());
             if (parts.replies().get(i).isOk() || partition.isEmpty()) {
                 continue;
             }
@@ -122,8 +122,9 @@ final class SimMistakenQuorum {
     private MetadataRecord withOldEpoch(ClusterImage image, PartitionRecord record) {
         Integer last = lastLeaders.get(record.id());
         PartitionRecord result = record;
-        int oldEpoch =
-                image.partition(record.id()).map(PartitionImage::leaderEpoch).orElse(-1);
+        int oldEpoch = image.hostedPartition(record.id())
+                .map(PartitionImage::leaderEpoch)
+                .orElse(-1);
         if (last != null && last == record.leader() && oldEpoch >= 0 && record.leaderEpoch() > oldEpoch) {
             result = changed(record, record.isr(), record.leader(), oldEpoch, record.partitionEpoch());
         }
@@ -145,7 +146,7 @@ final class SimMistakenQuorum {
 
     /** Whoever led before and after a replica is dropped leads on in the old epoch. */
     private static MetadataRecord withinTheEpoch(ClusterImage image, PartitionRecord record) {
-        PartitionImage before = image.partition(record.id()).orElse(null);
+        PartitionImage before = image.hostedPartition(record.id()).orElse(null);
         boolean isKept = before == null
                 || before.leader() != record.leader()
                 || record.replicas().stream()
@@ -181,7 +182,7 @@ final class SimMistakenQuorum {
                 List.of(),
                 List.of(),
                 leader.get().value(),
-                image.partition(record.id()).orElseThrow().leaderEpoch() + 1,
+                image.hostedPartition(record.id()).orElseThrow().leaderEpoch() + 1,
                 record.partitionEpoch(),
                 record.lastUncleanEpoch(),
                 Optional.empty());
@@ -205,7 +206,7 @@ final class SimMistakenQuorum {
         List<MetadataRecord> records = new ArrayList<>(decision.records());
         for (int i = 0; i < reassign.targets().size(); i++) {
             PartitionId id = reassign.targets().get(i).partition();
-            PartitionImage partition = image.partition(id).orElse(null);
+            PartitionImage partition = image.hostedPartition(id).orElse(null);
             if (parts.replies().get(i).error() != ErrorCode.UNSAFE_CHANGE
                     || partition == null
                     || partition.reassignment().isEmpty()) {

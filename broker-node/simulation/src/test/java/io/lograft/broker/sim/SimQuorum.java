@@ -237,12 +237,12 @@ public final class SimQuorum {
             cluster.checker()
                     .uncleanLeader(
                             election.partition(),
-                            before.partition(election.partition()).orElseThrow(),
+                            before.hostedPartition(election.partition()).orElseThrow(),
                             election.state());
         }
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.PartitionRecord partition) {
-                before.partition(partition.id()).ifPresent(former -> followMoves(former, partition));
+                before.hostedPartition(partition.id()).ifPresent(former -> followMoves(former, partition));
                 cluster.checker().setsChanged(partition);
             } else if (record instanceof MetadataRecord.RemoteLogRecord pointer) {
                 cluster.tierOf(pointer.id()).orElseThrow().committed(pointer);

@@ -98,7 +98,8 @@ final class TieringMistakes implements Interceptor<RemoteEvent, RemoteEffect> {
                         log.heldFrom()),
                 look.pointer(),
                 look.topic(),
-                look.wallMs());
+                look.wallMs(),
+                look.owesTail());
     }
 
     @Override

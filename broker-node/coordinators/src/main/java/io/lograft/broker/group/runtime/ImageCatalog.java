@@ -68,6 +68,9 @@ final class ImageCatalog implements TopicCatalog {
 
     @Override
     public OptionalLong restorableEnd(PartitionId partition) {
+        if (image.keepsAllOfDeleted(partition.topic())) {
+            return OptionalLong.of(Long.MAX_VALUE);
+        }
         return image.remote().isRestorable(partition.topic())
                 ? OptionalLong.of(image.remote().log(partition).extent().endOffset())
                 : OptionalLong.empty();

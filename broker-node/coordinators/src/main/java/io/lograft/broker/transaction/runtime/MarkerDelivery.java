@@ -72,7 +72,7 @@ final class MarkerDelivery implements TransactionCore.Markers {
         PeerQuestion question = PeerMessages.question(marker);
         return switch (marker.participant()) {
             case Participant.Partition(PartitionId id) ->
-                cluster.image().get().partition(id).isPresent()
+                cluster.image().get().hostedPartition(id).isPresent()
                         ? peers.ask(question, () -> leaderOf(id))
                         : confirmDeleted(id);
             // A producer may add a group before any client has made the cluster create the groups' topic.
@@ -88,17 +88,17 @@ final class MarkerDelivery implements TransactionCore.Markers {
     private CompletableFuture<TransactionReply> confirmDeleted(PartitionId id) {
         return cluster.barrier()
                 .get()
-                .handle((passed, failure) ->
-                        failure == null && cluster.image().get().partition(id).isEmpty()
-                                ? new TransactionReply.Written()
-                                : new TransactionReply.Refused(
-                                        ErrorCode.UNKNOWN_TOPIC, "it is not certain yet that " + id + " was deleted"));
+                .handle((passed, failure) -> failure == null
+                                && cluster.image().get().hostedPartition(id).isEmpty()
+                        ? new TransactionReply.Written()
+                        : new TransactionReply.Refused(
+                                ErrorCode.UNKNOWN_TOPIC, "it is not certain yet that " + id + " was deleted"));
     }
 
     private Destination leaderOf(PartitionId id) {
         return cluster.image()
                 .get()
-                .partition(id)
+                .hostedPartition(id)
                 .filter(PartitionImage::hasLeader)
                 .<Destination>map(partition -> new Destination.Found(new BrokerId(partition.leader())))
                 .orElseGet(() -> new Destination.Missing(ErrorCode.LEADER_NOT_AVAILABLE, id + " has no leader"));

@@ -94,7 +94,7 @@ final class PeerAnswers {
         return switch (participant) {
             case Participant.Partition(PartitionId id) ->
                 partitions
-                        .find(id)
+                        .findHosted(id)
                         .map(partition -> partition.writeMarker(new TransactionalWrite.Marker(decision), decision))
                         .orElseGet(() -> refusal(ErrorCode.NOT_LEADER, "this broker has no replica of " + id));
             case Participant.Group(String groupId) -> {

@@ -111,7 +111,8 @@ public final class TransactionCoordinators {
         ClusterImage image = cluster.image().get();
         if (image.remote().isRestorable(id)) {
             TopicRecord deleted = image.remote().deletedTopics().get(id).topic();
-            return Optional.of(new TopicLives.Life(deleted.name(), true, deleted.restoredEpoch()));
+            return Optional.of(
+                    new TopicLives.Life(deleted.name(), !image.keepsAllOfDeleted(id), deleted.restoredEpoch()));
         }
         return image.topic(id).map(topic -> new TopicLives.Life(topic.name(), false, topic.restoredEpoch()));
     }

@@ -38,7 +38,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a coordinator does with the offsets of a topic that is deleted and restored, with 20 of its records uploaded. */
+/**
+ * What a coordinator does with the offsets of a topic that is deleted and restored, with 20 of its records uploaded. The
+ * metadata version is the last one that seals no topic.
+ */
 final class RestoredOffsetsTest {
     private static final TopicId ORDERS = new TopicId(1, 1);
     private static final TopicId RESULTS = new TopicId(2, 2);
@@ -53,7 +56,7 @@ final class RestoredOffsetsTest {
     @BeforeEach
     void createATieredTopic() throws IOException {
         BrokerId self = new BrokerId(1);
-        submit(new MetadataCommand.FormCluster("cluster", MetadataVersion.LATEST));
+        submit(new MetadataCommand.FormCluster("cluster", MetadataVersion.STORED_PROCEDURES));
         submit(new MetadataCommand.RegisterBroker(
                 self, new UUID(1, 1), "", new BrokerAddress("host", 7400, ""), List.of(), true));
         submit(new MetadataCommand.UnfenceBroker(
@@ -278,5 +281,17 @@ final class RestoredOffsetsTest {
         ask(commit(5));
         failOver();
         assertThat(standing().outputs()).isEmpty();
+    }
+
+    @Test
+    void theOffsetOfASealedTopicStaysBeyondItsUploads() throws IOException {
+        submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.BROKER_HEALTH));
+        ask(commit(50));
+        submit(new MetadataCommand.DeleteTopic("orders", Optional.empty()));
+        decide(effects -> shard.topicsChanged(topics(), NOW, effects));
+        submit(new MetadataCommand.RestoreFromStorage(new RestoreStep.Undelete(ORDERS, 0)));
+        failOver();
+
+        assertThat(offset()).isEqualTo(50);
     }
 }

@@ -118,6 +118,8 @@ public enum Invariant {
     // ---- restores
     /** A restore brings back each topic of the backup, and each partition up to its last upload. */
     UPLOADS_RESTORED,
+    /** A deleted topic keeps its replicas until each acknowledged record is uploaded, and its restore rewinds nobody. */
+    DELETION_LOSES_NOTHING,
     /** A restore that is repeated after each failure comes to an end. */
     RESTORE_ENDS,
     /** A stage has one committed result for each record of its input. */

@@ -115,7 +115,7 @@ final class KeySurvey {
 
     /** The present leader is about to commit it, or has just replaced it with a newer manifest. */
     private static boolean isInUse(RemoteKeys.Name name, RemoteLogRecord pointer, ClusterImage image) {
-        boolean isOfPresentLeader = image.partition(pointer.id())
+        boolean isOfPresentLeader = image.hostedPartition(pointer.id())
                 .filter(partition -> name.leaderEpoch() >= partition.leaderEpoch())
                 .isPresent();
         return isOfPresentLeader

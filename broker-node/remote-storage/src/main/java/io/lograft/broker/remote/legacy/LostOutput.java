@@ -1,26 +1,51 @@
 package io.lograft.broker.remote.legacy;
 
+import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.GroupAtRisk;
+import io.lograft.proto.v1.RestoreTopicResponse;
 import io.lograft.proto.v1.RewindOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the groups and queues that may have written records to a deleted topic which its restore loses. They may be
  * running, so they are only named, with the offsets from which they would write those records again. No
- * writer is left out, because no backup proves that it has the last offsets. Pure.
+ * writer is left out, because no backup proves that it has the last offsets. A sealed topic needs none of this.
  *
  * @param image from before the restore
  */
 public record LostOutput(ClusterImage image, TopicId topic, String topicName) {
-    public List<GroupAtRisk> ofGroups(SavedProgress groups) {
+    private static final String UNKNOWN_WRITERS = "the backups cannot tell which groups wrote to it: ";
+
+    /** The groups at risk and the notes of a restore's report. */
+    public CompletableFuture<RestoreTopicResponse> read(StoreCalls store) {
+        return SavedProgress.read(store, image.clusterId(), BackupKeys.GROUPS)
+                .thenCombine(
+                        SavedProgress.read(store, image.clusterId(), BackupKeys.QUEUES),
+                        (groups, queues) -> RestoreTopicResponse.newBuilder()
+                                .addAllGroupsAtRisk(ofGroups(groups))
+                                .addAllGroupsAtRisk(ofQueues(queues))
+                                .addAllNotes(Stream.concat(groups.notes().stream(), queues.notes().stream())
+                                        .map(why -> UNKNOWN_WRITERS + why)
+                                        .toList())
+                                .build());
+    }
+
+    public static RestoreTopicResponse unknown(String why) {
+        return RestoreTopicResponse.newBuilder().addNotes(UNKNOWN_WRITERS + why).build();
+    }
+
+    private List<GroupAtRisk> ofGroups(SavedProgress groups) {
         return among(
                 groups,
                 GroupAtRisk.newBuilder()
@@ -28,7 +53,7 @@ public record LostOutput(ClusterImage image, TopicId topic, String topicName) {
                         .build());
     }
 
-    public List<GroupAtRisk> ofQueues(SavedProgress queues) {
+    private List<GroupAtRisk> ofQueues(SavedProgress queues) {
         return among(
                 queues,
                 GroupAtRisk.newBuilder()

@@ -1,8 +1,6 @@
 package io.lograft.broker.remote.restore;
 
-import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.legacy.LostOutput;
-import io.lograft.broker.remote.legacy.SavedProgress;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataVersion;
@@ -21,14 +19,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Restores deleted topics. That is one step in the quorum, which keeps their settings and pointers, while the
  * coordinators keep their offsets. Safe for use by several threads.
  */
 public record TopicRestore(RestoreContext context) {
-    private static final String UNKNOWN_WRITERS = "the backups cannot tell which groups wrote to it: ";
+    /** The topic is back by then, and its client must hear of that before it gives the attempt up. */
+    private static final long WRITERS_WAIT_MS = 3_000;
 
     /**
      * Completes when the topic exists. With an id, the call may be repeated. See {@link RestoreException#of} for its
@@ -55,7 +53,7 @@ public record TopicRestore(RestoreContext context) {
         });
     }
 
-    /** Only the groups at risk need the store, and the topic is restored without them too. */
+    /** A topic that has all its records is restored without a look at the store. */
     private CompletableFuture<RestoreTopicResponse> report(TopicId id, String name, ClusterImage before) {
         ClusterImage image = context.image().get();
         TopicImage topic = image.topic(id)
@@ -64,20 +62,18 @@ public record TopicRestore(RestoreContext context) {
                 .setTopic(RestoreReport.ofTopic(
                                 RestoreRules.shapeOf(topic), image.remote().logs(id))
                         .setReplicationFactor(topic.replicationFactor()));
-        LostOutput lost = new LostOutput(before, id, topic.name());
-        return SavedProgress.read(context.bucket().store(), image.clusterId(), BackupKeys.GROUPS)
-                .thenCombine(
-                        SavedProgress.read(context.bucket().store(), image.clusterId(), BackupKeys.QUEUES),
-                        (groups, queues) -> report.addAllGroupsAtRisk(lost.ofGroups(groups))
-                                .addAllGroupsAtRisk(lost.ofQueues(queues))
-                                .addAllNotes(Stream.concat(groups.notes().stream(), queues.notes().stream())
-                                        .map(why -> UNKNOWN_WRITERS + why)
-                                        .toList()))
-                .exceptionally(failure -> report.addNotes(UNKNOWN_WRITERS
-                        + RestoreException.of(failure)
-                                .orElseThrow(() -> new CompletionException(failure))
-                                .getMessage()))
-                .thenApply(RestoreTopicResponse.Builder::build);
+        if (image.metadataVersion() >= MetadataVersion.BROKER_HEALTH && topic.restoredMs() == 0) {
+            return CompletableFuture.completedFuture(report.setIsComplete(true).build());
+        }
+        CompletableFuture<RestoreTopicResponse> writers =
+                new LostOutput(before, id, topic.name()).read(context.bucket().store());
+        context.loop()
+                .schedule(
+                        WRITERS_WAIT_MS, () -> writers.complete(LostOutput.unknown("remote storage does not answer")));
+        return writers.exceptionally(failure -> LostOutput.unknown(RestoreException.of(failure)
+                        .orElseThrow(() -> new CompletionException(failure))
+                        .getMessage()))
+                .thenApply(found -> report.mergeFrom(found).build());
     }
 
     private TopicId choose(ClusterImage image, String name, Optional<TopicId> id) {

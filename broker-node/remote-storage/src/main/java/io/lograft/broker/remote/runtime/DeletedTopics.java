@@ -10,10 +10,10 @@ import io.lograft.model.TopicId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +26,18 @@ final class DeletedTopics {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
     private static final long RETRY_MS = 30_000;
 
+    /** A topic that was restored and deleted again has another date, and so a new delay. */
+    private record Dated(TopicId id, long deletedMs) {
+        static Dated of(DeletedTopicRecord deleted) {
+            return new Dated(deleted.topic().id(), deleted.deletedMs());
+        }
+    }
+
     private final RemoteContext context;
     private final long delayMs;
 
     /** Every broker watches them, so that a change of the broker in charge does not begin them again. */
-    private final Map<DeletedTopicRecord, GracePeriod> delays = new HashMap<>();
+    private final Map<Dated, GracePeriod> delays = new HashMap<>();
 
     private long watchedIndex = -1;
     private long nextStepMs = Long.MIN_VALUE;
@@ -52,22 +59,22 @@ final class DeletedTopics {
             return;
         }
         long wallMs = context.loop().clock().wallMs();
-        // Dates come first, as they need no store.
+        // The steps that need no store come first.
         deleted.stream()
                 .filter(topic -> topic.deletedMs() == 0
                         || topic.isPurging()
-                        || delays.get(topic).isOver(context.loop().clock()))
-                .min(Comparator.comparingLong(DeletedTopicRecord::deletedMs))
+                        || delays.get(Dated.of(topic)).isOver(context.loop().clock()))
+                .min(Comparator.comparing(DeletedTopicRecord::isPurging)
+                        .thenComparingLong(DeletedTopicRecord::deletedMs))
                 .ifPresent(topic -> take(step(image, topic, wallMs), topic));
     }
 
-    /** A topic that was restored and deleted again has another record, and so a new delay. */
     private void watch(Collection<DeletedTopicRecord> deleted) {
-        delays.keySet().retainAll(new HashSet<>(deleted));
+        delays.keySet().retainAll(deleted.stream().map(Dated::of).collect(Collectors.toSet()));
         for (DeletedTopicRecord topic : deleted) {
             if (topic.deletedMs() != 0) {
                 delays.computeIfAbsent(
-                        topic,
+                        Dated.of(topic),
                         dated -> GracePeriod.seen(
                                 delayMs, dated.deletedMs(), context.loop().clock()));
             }

@@ -17,6 +17,7 @@ import io.lograft.broker.replica.runtime.RemotePart;
 import io.lograft.broker.statemachine.Driver;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import java.nio.ByteBuffer;
@@ -104,15 +105,19 @@ final class RemoteLogRuntime {
         if (!partition.isLedIn(image)) {
             return;
         }
-        TopicImage topic = image.topic(partition.id().topic()).orElseThrow();
+        TopicImage topic = image.hostedTopic(partition.id().topic()).orElseThrow();
+        Optional<DeletedTopicRecord> deleted =
+                Optional.ofNullable(image.remote().deletedTopics().get(topic.id()));
+        String name = deleted.map(marker -> marker.topic().name()).orElse(topic.name());
         // A replica that has not heard of the image's settings yet would let uploads go on that are turned off.
         if (TierConfig.of(topic.configs()).mode() == log.tier().mode()) {
             driver.on(new RemoteEvent.Looked(
                     log,
                     image.remote().log(partition.id()),
-                    new Manifest.Topic(
-                            topic.name(), topic.partitions().size(), topic.replicationFactor(), topic.ownSettings()),
-                    context.loop().clock().wallMs()));
+                    new Manifest.Topic(name, topic.partitions().size(), topic.replicationFactor(), topic.ownSettings()),
+                    context.loop().clock().wallMs(),
+                    deleted.filter(marker -> !marker.hasTail(partition.id().partition()))
+                            .isPresent()));
             core.expiredBelow()
                     .ifPresent(offset -> partition
                             .replica()
@@ -150,6 +155,10 @@ final class RemoteLogRuntime {
             case RemoteEffect.Commit commit ->
                 context.submit(new MetadataCommand.CommitRemoteLog(
                                 context.self().get(), partition.leaderEpoch(), commit.pointer()))
+                        .thenApply(done -> SUCCEEDED);
+            case RemoteEffect.ConfirmTail confirm ->
+                context.submit(new MetadataCommand.ConfirmTail(
+                                context.self().get(), partition.leaderEpoch(), partition.id()))
                         .thenApply(done -> SUCCEEDED);
             case RemoteEffect.ListKeys list ->
                 context.store()

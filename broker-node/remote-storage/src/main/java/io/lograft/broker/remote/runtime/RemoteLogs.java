@@ -84,7 +84,7 @@ public final class RemoteLogs {
         if (image.index() != seenIndex) {
             seenIndex = image.index();
             led.values().removeIf(runtime -> runtime.stopUnlessLed(image));
-            image.topics().forEach(topic -> addLed(image, topic));
+            image.hostedTopics().forEach(topic -> addLed(image, topic));
             sizeBytes = led.keySet().stream()
                     .mapToLong(id -> image.remote().log(id).extent().sizeBytes())
                     .sum();

@@ -13,11 +13,11 @@ import java.util.Optional;
 record UploadingLeader(RemoteContext context, PartitionId id, String name, int leaderEpoch) {
     /** Looked up each time, because a replica that moves to another directory gets another runtime. */
     Optional<PartitionRuntime> replica() {
-        return context.partitions().find(id);
+        return context.partitions().findHosted(id);
     }
 
     boolean isLedIn(ClusterImage image) {
-        return image.partition(id)
+        return image.hostedPartition(id)
                 .filter(partition -> partition.isLedBy(context.self().get().id()))
                 .filter(partition -> partition.leaderEpoch() == leaderEpoch)
                 .isPresent();

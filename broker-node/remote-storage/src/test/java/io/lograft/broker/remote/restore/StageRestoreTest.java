@@ -436,7 +436,7 @@ final class StageRestoreTest {
     private void deleteAndRestoreInput() {
         broker.submit(new MetadataCommand.AlterTopic(
                 "input", new TreeMap<>(Map.of("remote.storage.enable", "true")), new TreeSet<>(), false));
-        broker.submit(new MetadataCommand.DeleteTopic("input", Optional.empty()));
+        broker.deleteUnsealed("input");
         restore("input", INPUT.topic());
     }
 

@@ -15,7 +15,7 @@ final class Departure {
      * one that was restarted a moment ago and has not caught up yet. No client could write to it until it has.
      */
     static boolean isTooSoon(ClusterImage image, BrokerId self) {
-        for (TopicImage topic : image.topics()) {
+        for (TopicImage topic : image.hostedTopics()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isr().contains(self)
                         && partition.isr().size() == topic.minimum(partition)
@@ -29,7 +29,7 @@ final class Departure {
 
     /** True where no partition that this broker leads could be led by another broker instead. */
     static boolean isDone(ClusterImage image, BrokerId self) {
-        return image.topics().stream()
+        return image.hostedTopics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> partition.isLedBy(self))
                 .noneMatch(partition -> partition.isr().stream()

@@ -214,7 +214,7 @@ public final class SessionCore {
      * A replica without a directory does not count as offline under an interim registration, so it is reported first.
      */
     private boolean hasDirectory(LostReplica replica) {
-        return image.partition(replica.partition())
+        return image.hostedPartition(replica.partition())
                 .flatMap(partition -> partition.replica(self))
                 .filter(assigned -> !assigned.directory().isAssigned())
                 .isEmpty();

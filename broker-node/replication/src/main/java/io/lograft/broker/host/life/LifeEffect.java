@@ -2,6 +2,7 @@ package io.lograft.broker.host.life;
 
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 
 /** An output of {@link ReplicaLife}. */
 public sealed interface LifeEffect {
@@ -21,6 +22,9 @@ public sealed interface LifeEffect {
 
     /** Stop the replica, if it runs, and close its log without a flush. */
     record Stop(Place place) implements InDirectory {}
+
+    /** Stop the replica, if it runs, close its log cleanly, and give its files that name. It fails as {@link Open} does. */
+    record Rename(Place place, TopicPartition to, IdleFiles.Condition condition) implements InDirectory {}
 
     /** Delete the log under the partition's name, if there is one. */
     record Delete(Place place) implements InDirectory {}

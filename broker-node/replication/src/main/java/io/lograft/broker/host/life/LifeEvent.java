@@ -3,12 +3,13 @@ package io.lograft.broker.host.life;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.util.Map;
 import java.util.Optional;
 
 /** An input of {@link ReplicaLife}. */
 public sealed interface LifeEvent {
-    /** The start found files under this name; {@code id} is empty where they do not say whose they are. */
+    /** The start found files under this name, or they got it; {@code id} is empty where they do not say whose they are. */
     record Found(DirectoryId directory, Optional<PartitionId> id, IdleFiles.Condition condition) implements LifeEvent {}
 
     /** The broker is let in, and the metadata have exactly these replicas here. */
@@ -76,4 +77,10 @@ public sealed interface LifeEvent {
 
     /** The broker's metadata show the outcome of the move. */
     record MoveEnded() implements LifeEvent {}
+
+    /** A replica that {@link ReplicaLife#awaitsName} may take its files to this one. */
+    record NameReserved(TopicPartition name) implements LifeEvent {}
+
+    /** {@link LifeEffect.Rename} succeeded, so the replica belongs to another life. */
+    record Renamed() implements LifeEvent {}
 }

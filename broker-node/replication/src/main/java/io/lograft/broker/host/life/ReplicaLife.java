@@ -5,11 +5,13 @@ import io.lograft.broker.replica.PartitionConfiguration;
 import io.lograft.broker.replica.runtime.ReplicaSpec;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.model.PartitionId;
+import io.lograft.model.TopicPartition;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The life of this broker's replica of one partition name, through all log directories and all topics of that name. A
@@ -31,6 +33,9 @@ import java.util.Optional;
  * RUNNING, UNUSABLE damaged, and can be spared              HALTING
  * HALTING           the replica refuses all work            GIVEN_UP; the broker registers again
  * GIVEN_UP          in neither set under a later epoch      LEAVING
+ * instead of OPENING, if its topic has another name now     MISNAMED
+ * MISNAMED, RUNNING a name is reserved for it               RENAMING; also from KEPT_DAMAGED and OFFLINE
+ * RENAMING          the files have that name                IDLE; a failure counts as one of OPENING
  * LEAVING           the replica has stopped                 IDLE; its files are deleted, or set aside if damaged
  * </pre>
  *
@@ -51,9 +56,12 @@ public final class ReplicaLife {
         MOVING,
         HALTING,
         GIVEN_UP,
+        MISNAMED,
+        RENAMING,
         LEAVING
     }
 
+    private final TopicPartition name;
     private final Map<DirectoryId, IdleFiles> idleFiles = new LinkedHashMap<>(2);
     private State state = State.IDLE;
     /** Null while IDLE. */
@@ -73,6 +81,10 @@ public final class ReplicaLife {
     private boolean isRetrySet;
     private String lastComplaint = "";
 
+    public ReplicaLife(TopicPartition name) {
+        this.name = name;
+    }
+
     /** Takes one event, and appends the effects that the shell is to execute. */
     public void on(LifeEvent event, List<LifeEffect> effects) {
         switch (event) {
@@ -80,7 +92,7 @@ public final class ReplicaLife {
                 idleFiles.put(found.directory(), new IdleFiles(found.id(), found.condition()));
             case LifeEvent.Admitted admitted -> deleteUnclaimed(admitted.replicas(), effects);
             case LifeEvent.Wanted newer -> wanted(newer, effects);
-            case LifeEvent.Unwanted unwanted -> unwanted(unwanted.id());
+            case LifeEvent.Unwanted unwanted -> unwanted(unwanted.id(), effects);
             case LifeEvent.Chosen chosen -> chosen(chosen.place());
             case LifeEvent.ChoiceExpired expired -> chooseAgain(effects);
             case LifeEvent.Opened opened -> opened(effects);
@@ -94,6 +106,8 @@ public final class ReplicaLife {
             case LifeEvent.DeleteFailed failed -> deleteFailed(failed, effects);
             case LifeEvent.MoveBegan began -> change(State.RUNNING, State.MOVING);
             case LifeEvent.MoveEnded ended -> reopenFrom(State.MOVING, effects);
+            case LifeEvent.NameReserved reserved -> rename(reserved.name(), effects);
+            case LifeEvent.Renamed renamed -> renamed();
         }
         followMetadata(effects);
     }
@@ -117,8 +131,9 @@ public final class ReplicaLife {
                     leave(effects);
                 }
             }
+            case MISNAMED -> reopenFrom(State.MISNAMED, effects);
             case GIVEN_UP -> replaceIfForgotten(effects);
-            case OPENING, MOVING, HALTING, LEAVING -> {} // The outcome comes first.
+            case OPENING, MOVING, HALTING, RENAMING, LEAVING -> {} // The outcome comes first.
         }
     }
 
@@ -147,15 +162,26 @@ public final class ReplicaLife {
         reopenFrom(State.UNUSABLE, effects);
     }
 
-    private void unwanted(PartitionId id) {
+    private void unwanted(PartitionId id, List<LifeEffect> effects) {
         if (wanted != null && wanted.spec().id().equals(id)) {
             wanted = null;
             isDropped = place != null;
         }
+        deleteIdle(id, place, effects);
+    }
+
+    /** The metadata may have dropped a replica while its files waited for a name, or were getting this one. */
+    private void deleteIdle(PartitionId id, Place spared, List<LifeEffect> effects) {
+        new LinkedHashMap<>(idleFiles).forEach((directory, files) -> {
+            Place found = new Place(id, directory);
+            if (files.id().equals(Optional.of(id)) && !files.isLeaving() && !found.equals(spared)) {
+                delete(found, effects);
+            }
+        });
     }
 
     private void configure(List<LifeEffect> effects) {
-        if (state == State.RUNNING && !isDisplaced()) {
+        if (state == State.RUNNING && !isDisplaced() && !isMisnamed()) {
             effects.add(new LifeEffect.Configure(place, wanted.spec()));
         }
     }
@@ -171,6 +197,7 @@ public final class ReplicaLife {
         if (wanted == null) {
             return;
         }
+        deleteIdle(wanted.spec().id(), wanted.place(), effects);
         if (!wanted.directory().isAssigned()) {
             chooseOnceNothingIsLeft(effects);
             return;
@@ -229,9 +256,11 @@ public final class ReplicaLife {
     }
 
     private void open(List<LifeEffect> effects) {
-        state = State.OPENING;
+        state = isMisnamed() ? State.MISNAMED : State.OPENING;
         place = wanted.place();
-        effects.add(new LifeEffect.Open(place, wanted.spec()));
+        if (state == State.OPENING) {
+            effects.add(new LifeEffect.Open(place, wanted.spec()));
+        }
     }
 
     private void reopenFrom(State waiting, List<LifeEffect> effects) {
@@ -257,9 +286,10 @@ public final class ReplicaLife {
     }
 
     private void openFailed(LifeEvent.OpenFailed failed, List<LifeEffect> effects) {
+        State from = state == State.RENAMING ? State.RENAMING : State.OPENING;
         switch (failed.obstacle()) {
             case NO_ROOM -> {
-                change(State.OPENING, State.WAITING_FOR_ROOM);
+                change(from, State.WAITING_FOR_ROOM);
                 complain(
                         Level.WARNING,
                         "no disk space for its log, which is created when there is space: " + failed.message(),
@@ -267,13 +297,32 @@ public final class ReplicaLife {
                 effects.add(new LifeEffect.AwaitRoom(place));
             }
             case UNUSABLE_FILES -> {
-                change(State.OPENING, State.UNUSABLE);
+                change(from, State.UNUSABLE);
                 idleFiles.put(place.directory(), new IdleFiles(Optional.of(place.id()), Condition.UNREADABLE));
                 retryLater(effects);
             }
             case FILES_OF_ANOTHER_TOPIC -> leave(effects);
-            case FAILED_DIRECTORY -> change(State.OPENING, State.OFFLINE);
+            case FAILED_DIRECTORY -> change(from, State.OFFLINE);
         }
+    }
+
+    // ---- another name
+
+    private boolean isMisnamed() {
+        return !wanted.spec().name().equals(name);
+    }
+
+    private void rename(TopicPartition to, List<LifeEffect> effects) {
+        state = State.RENAMING;
+        effects.add(
+                new LifeEffect.Rename(place, to, conditionIn(place.directory()).orElse(Condition.RECOVERED)));
+    }
+
+    private void renamed() {
+        change(State.RENAMING, State.IDLE);
+        deleted(place.directory());
+        becomeIdle();
+        wanted = null;
     }
 
     // ---- damage
@@ -420,9 +469,35 @@ public final class ReplicaLife {
         return Optional.ofNullable(wanted).map(LifeEvent.Wanted::spec);
     }
 
-    /** The partitions whose files have this name, and on which no replica runs. */
-    public List<PartitionId> idleIds() {
-        return idleFiles.values().stream().flatMap(files -> files.id().stream()).toList();
+    /** True if the replica's topic has another name now, and nothing keeps its files from following. */
+    boolean awaitsName() {
+        boolean isAtRest = state == State.RUNNING
+                || state == State.MISNAMED
+                || state == State.KEPT_DAMAGED
+                || state == State.OFFLINE;
+        return isAtRest && isMisnamed();
+    }
+
+    boolean knows(LifeEvent.Wanted newest) {
+        return newest.equals(wanted);
+    }
+
+    /** The replicas that are wanted here, or whose files wait here for them. */
+    List<PartitionId> residents() {
+        return Stream.concat(
+                        spec().map(ReplicaSpec::id).stream(),
+                        idleFiles.values().stream()
+                                .filter(files -> !files.isLeaving())
+                                .flatMap(files -> files.id().stream()))
+                .toList();
+    }
+
+    /** The replicas of which anything is left under this name. */
+    List<PartitionId> remains() {
+        return Stream.concat(
+                        place().map(Place::id).stream(),
+                        idleFiles.values().stream().flatMap(files -> files.id().stream()))
+                .toList();
     }
 
     /** True where the replica is wanted, and files that need an operator keep it from running. */
@@ -437,7 +512,8 @@ public final class ReplicaLife {
     public boolean allowsCleanStopOf(DirectoryId directory) {
         boolean isUnsound = switch (state) {
             case KEPT_DAMAGED, HALTING, GIVEN_UP, LEAVING -> place.directory().equals(directory);
-            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING -> false;
+            case IDLE, CHOOSING, OPENING, WAITING_FOR_ROOM, UNUSABLE, OFFLINE, RUNNING, MOVING, MISNAMED, RENAMING ->
+                false;
         };
         IdleFiles files = idleFiles.get(directory);
         return !isUnsound && (files == null || !files.needRecovery());

@@ -20,8 +20,13 @@ public final class PartitionRegistry implements ReplicaInbox {
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-    /** The runtime of a replica, empty where this broker has none. */
+    /** The runtime of a replica that may serve clients; empty where this broker has none. */
     public Optional<PartitionRuntime> find(PartitionId partition) {
+        return findHosted(partition).filter(runtime -> !runtime.isSealed());
+    }
+
+    /** Also finds the replica of a deleted topic, which only takes markers and uploads its records. */
+    public Optional<PartitionRuntime> findHosted(PartitionId partition) {
         return Optional.ofNullable(runtimes.get(partition));
     }
 

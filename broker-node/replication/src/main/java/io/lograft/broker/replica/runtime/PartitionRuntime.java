@@ -17,6 +17,7 @@ import io.lograft.broker.statemachine.Driver;
 import io.lograft.broker.statemachine.Interceptor;
 import io.lograft.broker.validation.ProduceCheck;
 import io.lograft.broker.validation.WriteBan;
+import io.lograft.metadata.image.SealedNames;
 import io.lograft.model.BrokerId;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.InternalTopic;
@@ -44,6 +45,7 @@ public final class PartitionRuntime {
     private final Optional<InternalTopic> internalTopic;
     private final ReplicaContext context;
     private final String name;
+    private final boolean isSealed;
     private final PartitionLog log;
     private final PartitionReplica replica;
     private final Driver<ReplicaEvent, ReplicaEffect> driver;
@@ -78,6 +80,7 @@ public final class PartitionRuntime {
     /** The replica is idle until its first {@link #configure}. */
     public PartitionRuntime(ReplicaSpec spec, Core core, LoopContext turns, Ports ports) {
         name = spec.name().toString();
+        isSealed = SealedNames.isSealed(spec.name().topic());
         log = core.log();
         replica = core.replica();
         log.keepMarkersFrom(replica::leastSentOffset);
@@ -134,6 +137,11 @@ public final class PartitionRuntime {
     /** Topic name and partition number. */
     public TopicPartition topicPartition() {
         return context.name();
+    }
+
+    /** True if its topic is deleted. That never changes, because a replica is opened again under each new name. */
+    public boolean isSealed() {
+        return isSealed;
     }
 
     /** The internal topic that this replica belongs to; empty for a user's topic. */

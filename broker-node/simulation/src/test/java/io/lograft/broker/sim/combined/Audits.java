@@ -127,7 +127,7 @@ final class Audits implements CombinedPart {
             running.remove(this);
             run.tally().count(Tally.Event.PARTITION_AUDITED);
             found.stream()
-                    .filter(write -> !ledger.mayBePresent(write))
+                    .filter(write -> !ledger.survives(write))
                     .forEach(write -> run.fail(Invariant.R4, partition + " has " + write + ", which was cut off"));
             if (ledger.isCompacted(partition.id())) {
                 compareTables();
@@ -166,8 +166,8 @@ final class Audits implements CombinedPart {
             return ledger.sent(partition.id()).stream()
                     .filter(other -> other.value == null && other.key.equals(write.key))
                     .filter(tombstone -> tombstone.outcome() != Fate.Outcome.NOT_COMMITTED)
-                    .anyMatch(tombstone -> tombstone.offset < 0
-                            || (tombstone.offset >= write.offset && ledger.mayBePresent(tombstone)));
+                    .anyMatch(tombstone ->
+                            tombstone.offset < 0 || (tombstone.offset >= write.offset && ledger.survives(tombstone)));
         }
     }
 

@@ -142,14 +142,13 @@ final class CombinedBroker {
         GroupCoordinators made = new GroupCoordinators(
                 loops,
                 member.clocks()::isSound,
-                () -> run.mistake().forGroups(session.image()),
+                session::image,
                 GroupSettings.DEFAULT,
                 (groupId, kind) -> kind == GroupKind.SHARE ? new ShareGroup(groupId) : new ClassicGroup(groupId),
                 (user, topic) -> true,
                 GroupBudget.unlimited());
         member.registry().watch(made);
-        session.addListener((before, now, records) ->
-                made.imageChanged(before, run.mistake().forGroups(now), records));
+        session.addListener(made::imageChanged);
         return made;
     }
 

@@ -98,7 +98,7 @@ final class CombinedCluster implements SimTenant {
     void mend() {
         sim.mend();
         List<PartitionId> stranded = sim.partitions().stream()
-                .filter(id -> image().partition(id)
+                .filter(id -> image().hostedPartition(id)
                         .filter(partition -> !partition.hasLeader()
                                 && partition.replicas().size() == 1
                                 && !partition.lostMembers().isEmpty())
@@ -137,7 +137,7 @@ final class CombinedCluster implements SimTenant {
                 .toList();
     }
 
-    /** False once the topic is deleted, even if it has been restored since. */
+    /** False while the topic is deleted. */
     boolean has(Incarnation partition) {
         return image().partition(partition.id()).isPresent()
                 && run.ledger().incarnation(partition.id()).equals(partition);

@@ -1,5 +1,6 @@
 package io.lograft.broker.sim.combined;
 
+import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.queue.DeadRecord;
 import io.lograft.broker.queue.Letter;
 import io.lograft.broker.queue.redrive.RedriveEvent;
@@ -12,10 +13,9 @@ import io.lograft.broker.replica.runtime.PartitionRuntime;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
-import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.PartitionImage;
-import io.lograft.metadata.image.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +35,9 @@ enum CombinedMistake {
     UPLOADED_OUTCOMES_IGNORED(Invariant.C1),
     /** A cluster's restore takes a partition without a manifest for empty. */
     LOST_MANIFEST_TAKEN_FOR_EMPTY(Invariant.UPLOADS_RESTORED),
-    /** A coordinator lowers offsets only if it sees their topic while that is deleted. */
-    OFFSETS_LOWERED_ONLY_WHILE_DELETED(Invariant.NOTHING_SKIPPED),
+
+    /** The replicas of a deleted topic go without a last upload. */
+    TAIL_NOT_AWAITED(Invariant.DELETION_LOSES_NOTHING),
     /** A dead letter names its record by the topic's name and the offset alone. */
     LETTERS_NAME_ONLY_THE_OFFSET(Invariant.SETTLED_IS_FINAL);
 
@@ -52,17 +53,23 @@ enum CombinedMistake {
         return breaks;
     }
 
-    /** Lets each waiting replica lead as soon as it has the uploaded records, before the store can tell their outcomes. */
+    /** Lets replicas lead, or confirm their tails, without waiting for the store. */
     void watchReplicas(SimWorld world, SimProcess process) {
-        if (this != UPLOADED_OUTCOMES_IGNORED || !process.isAlive()) {
+        if ((this != UPLOADED_OUTCOMES_IGNORED && this != TAIL_NOT_AWAITED) || !process.isAlive()) {
             return;
         }
         ClusterImage image = process.member().session().image();
         for (PartitionRuntime replica : process.member().registry().all()) {
-            int epoch = image.partition(replica.id())
+            int epoch = image.hostedPartition(replica.id())
                     .map(PartitionImage::leaderEpoch)
                     .orElse(-1);
-            if (replica.remote().awaits(epoch) && !replica.remote().lacksUploads()) {
+            if (this == TAIL_NOT_AWAITED && replica.isSealed() && replica.view().isLeader()) {
+                BrokerSession session = process.member().session();
+                var unused =
+                        session.submit(new MetadataCommand.ConfirmTail(session.registration(), epoch, replica.id()));
+            } else if (this == UPLOADED_OUTCOMES_IGNORED
+                    && replica.remote().awaits(epoch)
+                    && !replica.remote().lacksUploads()) {
                 var unused = replica.remote().endTransactions(epoch, List.of());
             }
         }
@@ -72,26 +79,6 @@ enum CombinedMistake {
     /** The store as a restore sees it. */
     StoreCalls forRestores(StoreCalls real, MemoryStore objects) {
         return this == LOST_MANIFEST_TAKEN_FOR_EMPTY ? new WithoutUnlistedObjects(real, objects) : real;
-    }
-
-    /** The metadata as a group's coordinator sees them. */
-    ClusterImage forGroups(ClusterImage real) {
-        if (this != OFFSETS_LOWERED_ONLY_WHILE_DELETED) {
-            return real;
-        }
-        List<MetadataRecord> neverRestored = real.topics().stream()
-                .map(TopicImage::toRecord)
-                .filter(topic -> topic.restoredEpoch() > 0)
-                .<MetadataRecord>map(topic -> new MetadataRecord.TopicRecord(
-                        topic.id(),
-                        topic.name(),
-                        topic.minInsyncReplicas(),
-                        topic.flushMode(),
-                        topic.configs(),
-                        topic.internal(),
-                        topic.growth()))
-                .toList();
-        return neverRestored.isEmpty() ? real : real.apply(real.index() + 1, neverRestored);
     }
 
     /** The steps of a redrive. */

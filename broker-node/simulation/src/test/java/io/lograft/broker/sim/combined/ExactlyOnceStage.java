@@ -161,15 +161,10 @@ final class ExactlyOnceStage implements CombinedPart {
         }
     }
 
-    /**
-     * An operator who has replaced the topic of the results does not want the former ones again. And a cluster's restore
-     * may bring back a result that the ledger counts as lost.
-     */
+    /** An operator who has replaced the topic of the results does not want the former ones again. */
     private boolean mayStandInstead(Result result) {
         TopicId present =
                 cluster.image().topic(CombinedTopics.RESULTS).orElseThrow().id();
-        return mayBeCommitted(result)
-                && (result.write().mayBeRevived
-                        || !result.write().partition.id().topic().equals(present));
+        return mayBeCommitted(result) && !result.write().partition.id().topic().equals(present);
     }
 }

@@ -128,11 +128,7 @@ final class GroupReader {
         if (last == null && offset > 0 && cluster.number() > 1 && commitCount == 0) {
             run.tally().count(Tally.Event.GROUP_CONTINUED_AFTER_LOSS);
         }
-        if (last == null || offset >= last.offset()) {
-            return;
-        }
-        run.tally().count(Tally.Event.OFFSET_LOWERED);
-        if (offset < run.ledger().lowered(last.partition(), last.offset())) {
+        if (last != null && offset < last.offset()) {
             run.fail(Invariant.COMMITS_KEPT, group + " is at " + offset + " of " + partition + " after " + last);
         }
     }
@@ -163,10 +159,7 @@ final class GroupReader {
     }
 
     private void refused(Place place, FetchVerdict.Refused refused) {
-        if (refused.code() == ErrorCode.LOG_TRUNCATED) {
-            run.tally().count(Tally.Event.READER_TOLD_OF_TRUNCATION);
-            places.put(place.partition().id(), new Place(place.partition(), refused.divergedAt(), -1));
-        } else if (refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
+        if (refused.code() == ErrorCode.LOG_TRUNCATED || refused.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
             run.fail(Invariant.NOTHING_SKIPPED, group + " has to reset " + place + ": " + refused.message());
         }
     }
@@ -227,9 +220,9 @@ final class GroupReader {
             });
         }
 
-        /** No coordinator could tell that a commit was overtaken, or that one without an epoch is older than a restore. */
+        /** No coordinator could tell that a commit was overtaken. */
         private boolean isCurrent(int number) {
-            return number == commitCount && (place.lastEpoch() >= 0 || cluster.has(place.partition()));
+            return number == commitCount;
         }
 
         /** From now on the group must not go back. */

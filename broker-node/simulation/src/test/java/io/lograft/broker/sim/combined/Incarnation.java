@@ -3,7 +3,7 @@ package io.lograft.broker.sim.combined;
 import io.lograft.model.PartitionId;
 
 /**
- * A partition from its creation or restore to its deletion or loss. A restore keeps the id, and uses offsets again.
+ * A partition from its creation or its cluster's restore to that cluster's loss. A restore keeps the id.
  *
  * @param restores how many came before
  */

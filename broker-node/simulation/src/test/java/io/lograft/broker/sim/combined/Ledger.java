@@ -3,6 +3,7 @@ package io.lograft.broker.sim.combined;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
 import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
@@ -18,8 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What was written, acknowledged, committed and uploaded in a run, and so what each partition must have. A restore cuts
- * a partition at an end. That end must not be below the last committed upload, and only the records beyond it are lost.
+ * What was written, acknowledged, committed and uploaded in a run, and so what each partition must have. A cluster's restore
+ * cuts a partition at an end. That end must not be below the last committed upload, and only the records beyond it are
+ * lost. A deletion and its restore cut nothing.
  */
 final class Ledger {
     private final CombinedRun run;
@@ -126,20 +128,29 @@ final class Ledger {
         now.remote().deletedTopics().keySet().stream()
                 .filter(id -> !now.remote().isRestorable(id))
                 .forEach(forfeited::add);
-        for (TopicImage topic : now.topics()) {
-            boolean isBack = kinds.putIfAbsent(topic.id(), topic.name()) != null
-                    && before.topic(topic.id()).isEmpty();
+        before.hostedTopics().stream()
+                .filter(topic -> now.hostedTopic(topic.id()).isEmpty() && !isForfeited(topic.id()))
+                .flatMap(topic -> CombinedTopics.partitions(topic).stream())
+                .forEach(partition -> requireTail(
+                        partition, now.remote().log(partition).extent().endOffset()));
+        for (TopicImage topic : now.hostedTopics()) {
+            boolean isBack =
+                    kinds.putIfAbsent(topic.id(), topic.name()) != null && RestoreRules.isNew(before, topic.id());
+            if (before.remote().isRestorable(topic.id()) && !topic.isSealed()) {
+                run.tally()
+                        .count(
+                                before.hostedTopic(topic.id()).isPresent()
+                                        ? Tally.Event.RESTORED_WHILE_SEALED
+                                        : Tally.Event.RESTORED_FROM_UPLOADS);
+            }
             for (PartitionId partition : CombinedTopics.partitions(topic)) {
                 RemoteExtent extent = now.remote().log(partition).extent();
                 long end = extent.endOffset();
-                int epoch = now.partition(partition).orElseThrow().leaderEpoch();
+                int epoch = now.hostedPartition(partition).orElseThrow().leaderEpoch();
                 if (isBack) {
                     requireUploads(partition, end);
-                    if (!now.remote().isBeingRestored()) {
-                        // The restore of a deleted topic leaves no gap.
-                        history(partition).owners.keySet().removeIf(offset -> offset >= end);
-                    }
-                    cut(partition, new Cut(epoch, withoutRevived(partition, extent)));
+
+                    cut(partition, new Cut(epoch, end));
                 } else if (end > history(partition).uploadedEnd) {
                     run.tally().count(Tally.Event.UPLOAD_COMMITTED);
                 }
@@ -149,6 +160,14 @@ final class Ledger {
         }
     }
 
+    private void requireTail(PartitionId partition, long uploadedEnd) {
+        sent(partition).stream()
+                .filter(write -> survives(write) && write.offset >= uploadedEnd)
+                .findFirst()
+                .ifPresent(write ->
+                        run.fail(Invariant.DELETION_LOSES_NOTHING, "the replicas go before the upload of " + write));
+    }
+
     private void requireUploads(PartitionId partition, long end) {
         long uploadedEnd = history(partition).uploadedEnd;
         if (end < uploadedEnd && !isForfeited(partition.topic())) {
@@ -156,27 +175,6 @@ final class Ledger {
                     Invariant.UPLOADS_RESTORED,
                     incarnation(partition) + " is restored up to " + end + ", and was uploaded up to " + uploadedEnd);
         }
-    }
-
-    /**
-     * A cluster's restore may take an upload that was never committed, even if a topic's restore had gone on without it.
-     * Its records were given up, so they may be there but need not. Returns the end of the others.
-     */
-    private long withoutRevived(PartitionId partition, RemoteExtent extent) {
-        History history = history(partition);
-        int lastEpoch =
-                extent.epochs().isEmpty() ? -1 : extent.epochs().getLast().epoch();
-        List<Cut> later = history.cuts.stream()
-                .filter(cut -> cut.leaderEpoch() > lastEpoch)
-                .toList();
-        long end = later.stream().mapToLong(Cut::end).reduce(extent.endOffset(), Math::min);
-        // The answer to a retry has the epoch of its leader, which may be later than the record's.
-        history.writes.stream()
-                .filter(write -> end < extent.endOffset()
-                        && write.leaderEpoch < later.getFirst().leaderEpoch())
-                .filter(write -> write.offset < 0 || (write.offset >= end && write.offset < extent.endOffset()))
-                .forEach(write -> write.mayBeRevived = true);
-        return end;
     }
 
     private void cut(PartitionId partition, Cut cut) {
@@ -246,17 +244,5 @@ final class Ledger {
 
     boolean survives(PartitionId partition, long offset, int leaderEpoch) {
         return history(partition).cuts.stream().allMatch(cut -> cut.spares(offset, leaderEpoch));
-    }
-
-    boolean mayBePresent(Write write) {
-        return write.mayBeRevived || survives(write);
-    }
-
-    /** What the restores since have left of the records below an offset. */
-    long lowered(Incarnation partition, long offset) {
-        return history(partition.id()).cuts.stream()
-                .skip(partition.restores())
-                .mapToLong(Cut::end)
-                .reduce(offset, Math::min);
     }
 }

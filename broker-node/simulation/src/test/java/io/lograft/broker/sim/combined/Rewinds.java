@@ -19,17 +19,8 @@ final class Rewinds {
                 .forEach(group -> due.put(group.getName(), group));
     }
 
-    /** For an operator who has not got a restore's report. */
-    void toTheStart(String group) {
-        due.put(group, GroupAtRisk.newBuilder().setName(group).build());
-    }
-
     boolean isDue(String group) {
         return due.containsKey(group);
-    }
-
-    boolean areDone() {
-        return due.isEmpty();
     }
 
     /** Where the group is to continue. Empty for a partition that the report leaves as it is. */

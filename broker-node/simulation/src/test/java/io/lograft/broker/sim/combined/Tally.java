@@ -14,8 +14,7 @@ record Tally(Map<Tally.Event, Long> counts) {
         STAGE_COMMITTED,
         OFFSET_COMMITTED_WITH_EPOCH,
         OFFSET_COMMITTED_WITHOUT_EPOCH,
-        OFFSET_LOWERED(50),
-        READER_TOLD_OF_TRUNCATION(100),
+
         JOB_ACCEPTED,
         DEAD_LETTER_READ,
         LETTER_REDRIVEN,
@@ -25,6 +24,8 @@ record Tally(Map<Tally.Event, Long> counts) {
         BACKUP_COMPACTED,
         TOPIC_RECREATED,
         TOPIC_RESTORED,
+        RESTORED_WHILE_SEALED(30),
+        RESTORED_FROM_UPLOADS(30),
         TOPIC_RESTORED_AS_ANOTHER(50),
         CLUSTER_LOST,
         RESTORED_CLUSTER_LOST(50),

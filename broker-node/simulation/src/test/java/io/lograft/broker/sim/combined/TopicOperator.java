@@ -1,9 +1,5 @@
 package io.lograft.broker.sim.combined;
 
-import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.format.SavedOffset;
-import io.lograft.broker.remote.legacy.OffsetsBackup;
-import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.sim.SimProcess;
 import io.lograft.broker.sim.world.Invariant;
 import io.lograft.broker.sim.world.SimWorld;
@@ -11,7 +7,6 @@ import io.lograft.broker.sim.world.SimulationFailure;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.image.PartitionImage;
 import io.lograft.model.InternalTopic;
-import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreTopicResponse;
 import java.util.List;
@@ -44,9 +39,7 @@ final class TopicOperator implements CombinedPart {
     private void next() {
         task = Optional.empty();
         cluster.after(world.between(1_000, 6_000), () -> {
-            if (!run.rewinds().areDone()) {
-                next();
-            } else if (!cluster.isHealed()) {
+            if (!cluster.isHealed()) {
                 List<String> names = CombinedTopics.OF_PRODUCERS;
                 delete(names.get(world.between(0, names.size() - 1)));
             }
@@ -63,7 +56,7 @@ final class TopicOperator implements CombinedPart {
             return;
         }
         task = Optional.of(name);
-        cluster.after(world.between(0, world.chance(0.5) ? 100 : 2_000), () -> {
+        cluster.after(world.between(0, world.chance(0.3) ? 100 : 4_000), () -> {
             if (world.chance(0.7)) {
                 restore(name, id, "");
             } else {
@@ -95,48 +88,18 @@ final class TopicOperator implements CombinedPart {
             recreate(name, this::next);
             return;
         }
-        boolean isStageKnown = areBackupsAwareOfStage(id);
+
         client.<RestoreTopicResponse>operate(broker -> broker.restores().restoreTopic(name, id, newName), reply -> {
             if (reply.isEmpty()) {
                 cluster.after(world.between(50, 500), () -> restore(name, id, newName));
                 return;
             }
             run.tally().count(newName.isEmpty() ? Tally.Event.TOPIC_RESTORED : Tally.Event.TOPIC_RESTORED_AS_ANOTHER);
-            if (newName.isEmpty()) {
-                run.rewinds().follow(reply.get().getGroupsAtRiskList());
-                // A note says that the backups could not be read.
-                if (name.equals(CombinedTopics.RESULTS)
-                        && (!isStageKnown || reply.get().getNotesCount() > 0)) {
-                    run.rewinds().toTheStart(ExactlyOnceStage.GROUP);
-                }
+            if (!reply.get().getIsComplete() || reply.get().getGroupsAtRiskCount() > 0) {
+                run.fail(Invariant.DELETION_LOSES_NOTHING, "the restore of " + name + " reports " + reply.get());
             }
             next();
         });
-    }
-
-    /** A restore cannot name a group that no backup shows as a writer of the topic, or the partitions that it lacks. */
-    private boolean areBackupsAwareOfStage(TopicId output) {
-        List<PartitionId> inputs = cluster.partitions(CombinedTopics.ORDERS).stream()
-                .map(Incarnation::id)
-                .toList();
-        Optional<OffsetsBackup> backup = cluster.coordinator(InternalTopic.OFFSETS, ExactlyOnceStage.GROUP)
-                .map(shard -> run.keys(BackupKeys.GROUPS.prefix(cluster.clusterId()) + shard.partition() + "/"))
-                .filter(keys -> !keys.isEmpty())
-                .map(keys -> decode(keys.getLast()));
-        return backup.flatMap(OffsetsBackup::stages).orElse(List.of()).stream()
-                        .anyMatch(stage -> stage.outputs().contains(output))
-                && SavedOffset.byGroup(backup.orElseThrow().offsets()).get(ExactlyOnceStage.GROUP).stream()
-                        .map(SavedOffset::partition)
-                        .toList()
-                        .containsAll(inputs);
-    }
-
-    private OffsetsBackup decode(String key) {
-        try {
-            return OffsetsBackup.decode(key, run.objects().get(key));
-        } catch (StoreException damaged) {
-            throw new IllegalStateException(damaged);
-        }
     }
 
     private void recreate(String name, Runnable then) {

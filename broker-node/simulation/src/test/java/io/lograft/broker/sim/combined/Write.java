@@ -30,9 +30,6 @@ final class Write {
     /** Compaction may have removed it for a record that a restore has lost. */
     boolean mayBeSuperseded;
 
-    /** A restore has given it up, and a later one may have found it in the bucket. */
-    boolean mayBeRevived;
-
     Write(int id, Incarnation partition, String key, boolean isTombstone, Optional<Fate> transaction) {
         this.id = id;
         this.partition = partition;

@@ -1,0 +1,126 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static io.lograft.broker.remote.TieredBroker.range;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.RestoreTopicResponse;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A topic is deleted long before its next upload. Its delay is 20 seconds. */
+final class SealedTopicTest {
+    private final TieredBroker broker = new TieredBroker("remote.storage.enable=true");
+    private final TopicRestore restore = new TopicRestore(RestoreRig.context(broker));
+
+    private void writeATail() {
+        broker.write(2);
+        broker.pass(3_000);
+        broker.write(3);
+        broker.pass(3_000);
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(2);
+    }
+
+    private void deleteWhileTheStoreIsDown() {
+        writeATail();
+        broker.store.refuses = call -> true;
+        broker.sealTopic();
+        broker.pass(5_000);
+        assertThat(broker.image().topics()).isEmpty();
+        assertThat(broker.image().hostedTopics()).hasSize(1);
+    }
+
+    private RestoreTopicResponse restoreAs(String newName) {
+        return RestoreRig.outcome(broker, restore.restore("orders", Optional.empty(), newName));
+    }
+
+    private void assertAllComesBackAs(String name) {
+        assertThat(restoreAs(name).getIsComplete()).isTrue();
+        broker.pass(3_000);
+        broker.write(1);
+        assertThat(broker.readFrom(0)).isEqualTo(range(0, 6));
+        assertThat(broker.image().topic(name).orElseThrow().restoredEpoch())
+                .as("would lower offsets")
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itsReplicasGoOnceTheTailIsUploaded(boolean isCompacted) {
+        if (isCompacted) {
+            broker.cleanUpBy(TieredBroker.COMPACTED);
+        }
+        writeATail();
+        broker.sealTopic();
+        broker.pass(3_000);
+
+        assertThat(broker.image().hostedTopics()).isEmpty();
+        assertThat(broker.manifest().topic().name()).isEqualTo("orders");
+        broker.dropDisk();
+        assertAllComesBackAs("orders");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "before"})
+    void itComesBackWithoutTheStore(String name) {
+        deleteWhileTheStoreIsDown();
+        assertThatThrownBy(() -> restoreAs("a b")).hasMessageContaining("not a valid topic name");
+        assertThatThrownBy(() -> restoreAs("__consumer_offsets")).hasMessageContaining("__consumer_offsets");
+
+        assertAllComesBackAs(name);
+    }
+
+    @Test
+    void pausedUploadsStayPausedAndTheLogsStay() {
+        writeATail();
+        broker.alter("remote.log.copy.disable=true");
+        broker.sealTopic();
+        broker.pass(5_000);
+
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(2);
+        assertAllComesBackAs("orders");
+    }
+
+    @Test
+    void aLogWithoutRecordsKeepsItsEnd() {
+        broker.alter("remote.storage.enable=false");
+        broker.write(5);
+        broker.deleteRecords(5);
+        broker.alter("remote.storage.enable=true");
+        broker.sealTopic();
+        broker.pass(3_000);
+
+        assertThat(broker.image().hostedTopics()).isEmpty();
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(5);
+    }
+
+    @Test
+    void theEndOfItsDelayFreesTheDisksWithoutTheStore() {
+        deleteWhileTheStoreIsDown();
+        broker.pass(20_000);
+
+        assertThat(broker.image().hostedTopics()).isEmpty();
+    }
+
+    @Test
+    void aConfirmationFromAnEarlierDeletionIsRefused() {
+        deleteWhileTheStoreIsDown();
+        var late = new MetadataCommand.ConfirmTail(
+                new BrokerRef(new BrokerId(1), 1),
+                broker.image().hostedPartition(ORDERS).orElseThrow().leaderEpoch(),
+                ORDERS);
+        restoreAs("");
+        assertThat(broker.submit(late).error()).isEqualTo(ErrorCode.UNKNOWN_PARTITION);
+        broker.sealTopic();
+
+        assertThat(broker.submit(late).error()).isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+}

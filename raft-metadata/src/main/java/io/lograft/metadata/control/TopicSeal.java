@@ -1,0 +1,91 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.MetadataCommand.ConfirmTail;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
+import io.lograft.metadata.command.MetadataRecord.PartitionRecord;
+import io.lograft.metadata.command.MetadataRecord.RemoveTopicRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.SealedNames;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.metadata.setting.RemoteSettingTable;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets a deleted topic keep its replicas until they have uploaded all records. Meanwhile it has one of the {@link
+ * SealedNames}, and its {@link DeletedTopicRecord} has the real one.
+ */
+final class TopicSeal {
+    private TopicSeal() {}
+
+    /** The records that take a topic away from its clients. */
+    static List<MetadataRecord> sealOrRemove(ClusterImage image, TopicImage topic) {
+        boolean isKept = image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+                && RemoteSettingTable.REMOTE_STORAGE.ofTopic(topic.configs()).orElse(false);
+        return isKept ? renamed(topic, SealedNames.of(topic.name(), topic.id())) : List.of(removal(topic));
+    }
+
+    static RemoveTopicRecord removal(TopicImage topic) {
+        return new RemoveTopicRecord(topic.id(), topic.partitions().size());
+    }
+
+    /** Gives a sealed topic back to clients. That needs no remote storage. */
+    static Decision unseal(TopicImage sealed, String name) {
+        List<MetadataRecord> records = renamed(sealed, name);
+        records.add(new MetadataRecord.RemoveDeletedTopicRecord(sealed.id(), 0));
+        return new Decision(records, CommandReply.OK);
+    }
+
+    /** No leader epoch spans a change of the name. So no client can write in an epoch in which a tail is confirmed. */
+    private static List<MetadataRecord> renamed(TopicImage topic, String name) {
+        List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicRecord(
+                topic.id(),
+                name,
+                topic.minInsyncReplicas(),
+                topic.flushMode(),
+                topic.configs(),
+                topic.internal(),
+                topic.growth(),
+                topic.restoredEpoch(),
+                0)));
+        topic.partitions().stream()
+                .filter(PartitionImage::hasLeader)
+                .forEach(partition -> records.add(inNextEpoch(topic, partition)));
+        return records;
+    }
+
+    private static PartitionRecord inNextEpoch(TopicImage topic, PartitionImage partition) {
+        PartitionDraft draft = new PartitionDraft(topic, partition);
+        draft.start(new BrokerId(partition.leader()));
+        return draft.fresh().toRecord(topic.id());
+    }
+
+    /** The replicas of all partitions go together, with the last confirmation. */
+    static Decision confirmTail(ClusterImage image, ConfirmTail command) {
+        PartitionId id = command.partition();
+        PartitionDecisions.Refusal refusal = (code, why) -> CommandReply.refused(
+                code, "last upload of " + image.nameOf(id) + " by " + command.leader() + ": " + why);
+        Optional<TopicImage> sealed = image.hostedTopic(id.topic()).filter(TopicImage::isSealed);
+        Optional<CommandReply> refused = sealed.flatMap(topic -> topic.partition(id.partition()))
+                .map(partition -> LeaderClaim.check(image, partition, command.leader(), command.leaderEpoch(), refusal))
+                .orElseGet(() -> Optional.of(refusal.of(ErrorCode.UNKNOWN_PARTITION, "it is not sealed")));
+        if (refused.isPresent()) {
+            return new Decision(List.of(), refused.get());
+        }
+        DeletedTopicRecord marker = image.remote()
+                .deletedTopics()
+                .get(id.topic())
+                .withTail(id.partition(), RestoreRules.nextEpoch(sealed.orElseThrow()));
+        return new Decision(
+                marker.hasAllTails() ? List.of(removal(sealed.orElseThrow()), marker) : List.of(marker),
+                CommandReply.OK);
+    }
+}
