@@ -163,6 +163,13 @@ groups:
         annotations:
           summary: "the uploads of {{ $labels.instance }} to remote storage are {{ $value | humanizeDuration }} behind"
 
+      # The value is the whole delay, so a point whose cause changes needs no "for".
+      - alert: LograftRestorePointAgeing
+        expr: lograft_restore_point_delay_seconds > 600
+        labels: {severity: warning}
+        annotations:
+          summary: "the next restore point is {{ $value | humanizeDuration }} late, and waits for: {{ $labels.cause }}"
+
       # This covers reads and deletions too. Every store fails a request now and then.
       - alert: LograftRemoteStorageFailing
         expr: >-

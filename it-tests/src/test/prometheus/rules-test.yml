@@ -25,6 +25,7 @@ tests:
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
       - {series: 'lograft_mirror_lag_seconds{job="lograft",mirror="old"}', values: 300 301+60x10 0}
       - {series: 'lograft_mirror_failed_partitions{job="lograft",mirror="old"}', values: 0 1+0x10 0}
+      - {series: 'lograft_restore_point_delay_seconds{job="lograft",cause="transaction"}', values: 300+60x11 0}
       - {series: 'lograft_remote_upload_lag_seconds{job="lograft"}', values: 300 301+60x10 0}
       - {series: 'lograft_queue_oldest_record_seconds{job="lograft"}', values: 900 901+60x10 0}
       - {series: 'lograft_group_lag_seconds{job="lograft"}', values: 600 601+0x10 600}
@@ -63,6 +64,7 @@ tests:
           - {labels: '{alertname="LograftHealingBlocked"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
           - {labels: '{alertname="LograftMirrorBehind"}', value: 1}
+          - {labels: '{alertname="LograftRestorePointAgeing"}', value: 1}
           - {labels: '{alertname="LograftUploadsBehind"}', value: 1}
           - {labels: '{alertname="LograftTransactionOpenTooLong"}', value: 1}
       - expr: *began

@@ -33,6 +33,7 @@ import picocli.CommandLine.Command;
             TopCommand.class,
             BalanceCommand.class,
             RebalanceCommand.class,
+            RestoreCommands.BackUpCluster.class,
             RestoreCommands.RestoreCluster.class
         })
 final class ClusterCommand extends NounCommand {

@@ -11,13 +11,14 @@ import io.lograft.model.Amount;
 import io.lograft.model.TopicId;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs that bring a deleted topic or a lost cluster back from remote storage. */
+/** The verbs that take a restore point, and that bring a deleted topic or a lost cluster back from remote storage. */
 final class RestoreCommands {
     private static final String REUSED_OFFSETS =
             "the offsets after each end are used again, so a named producer that takes"
@@ -108,6 +109,41 @@ final class RestoreCommands {
                 }
                 out.println("note: " + REUSED_OFFSETS);
                 RiskWords.lines(report.groupsAtRisk()).forEach(out::println);
+            });
+        }
+    }
+
+    /** {@code cluster backup}. */
+    @Command(
+            name = "backup",
+            description = "Take a restore point now, and wait until remote storage has it.",
+            footer = {
+                "",
+                "The cluster also takes them by itself. Run this before you give up a cluster, or before a risky change.",
+                "",
+                "Example:",
+                "  lograft cluster backup"
+            })
+    static final class BackUpCluster extends ClusterVerb {
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = TimeSpan.class,
+                description = "Fail after this long, and say what the point waits for. At most 1h. Default: 5m.")
+        private Duration wait = Duration.ofMinutes(5);
+
+        private record TakenPoint(Instant timeMs, int groupCount, int queueCount, List<String> topicsWithoutUploads) {}
+
+        @Override
+        protected Result run(CliContext context, Lograft cluster) {
+            RestoreAdmin.SavedPoint point = cluster.admin().restores().takeRestorePoint(wait);
+            List<String> without = point.topicsWithoutUploads();
+            return Result.of(new TakenPoint(point.time(), point.groupCount(), point.queueCount(), without), out -> {
+                out.println("saved the restore point of " + point.time().truncatedTo(ChronoUnit.SECONDS) + ", with "
+                        + Amount.of(point.groupCount(), "group") + " and " + Amount.of(point.queueCount(), "queue"));
+                if (!without.isEmpty()) {
+                    out.println("note: these topics upload no records: " + Amount.some(without));
+                }
             });
         }
     }

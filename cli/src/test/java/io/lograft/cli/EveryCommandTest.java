@@ -239,6 +239,7 @@ class EveryCommandTest {
                         "storage verify größe",
                         "4 intact objects with 8000 bytes of records in 2 partitions\n"
                                 + "note: topic größe has 6 leftover keys with 100 bytes"),
+                new Row(Cluster.TOPICS, "cluster backup --help", "Usage: lograft cluster backup"),
                 new Row(Cluster.TOPICS, "topic restore --help", "Usage: lograft topic restore"),
                 new Row(Cluster.TOPICS, "cluster balance status --help", "Usage: lograft cluster balance status"),
                 new Row(Cluster.TOPICS, "broker maintenance --help", "Usage: lograft broker maintenance"),

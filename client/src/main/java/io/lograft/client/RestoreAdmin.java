@@ -4,12 +4,15 @@ import com.google.protobuf.ByteString;
 import io.lograft.model.ErrorCode;
 import io.lograft.model.TopicId;
 import io.lograft.model.TopicPartition;
+import io.lograft.proto.v1.BackupServiceGrpc;
 import io.lograft.proto.v1.RestorableTopic;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
 import io.lograft.proto.v1.RestoreServiceGrpc;
 import io.lograft.proto.v1.RestoreTopicRequest;
 import io.lograft.proto.v1.RestoreTopicResponse;
+import io.lograft.proto.v1.TakeRestorePointRequest;
+import io.lograft.proto.v1.TakeRestorePointResponse;
 import io.lograft.wire.WireBytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * An operator's calls that bring deleted topics and lost clusters back from remote storage.
@@ -127,8 +131,43 @@ public final class RestoreAdmin {
      */
     public record RestoredTopicReport(RestoredTopic topic, List<GroupAtRisk> groupsAtRisk, List<String> notes) {}
 
+    /**
+     * A restore point in remote storage.
+     *
+     * @param time a restore brings back all that was acknowledged before it
+     * @param topicsWithoutUploads the point lacks their records
+     */
+    public record SavedPoint(Instant time, int groupCount, int queueCount, List<String> topicsWithoutUploads) {}
+
     RestoreAdmin(AdminCalls calls) {
         this.calls = calls;
+    }
+
+    /**
+     * Takes a restore point now, and waits until remote storage has it. Needs metadata version 7, and the right to alter the
+     * cluster.
+     *
+     * @param timeout up to an hour. After it, this throws with REQUEST_TIMED_OUT, and says what the point still waits for
+     */
+    public SavedPoint takeRestorePoint(Duration timeout) {
+        // This fails soon if no broker answers.
+        AdminCalls.join(new BrokerCalls(calls).describeCluster());
+        TakeRestorePointRequest request = TakeRestorePointRequest.newBuilder()
+                .setTimeoutMs(timeout.toMillis())
+                .build();
+        TakeRestorePointResponse answer = AdminCalls.join(calls.callLongRunning(
+                AdminCalls.always(BackupServiceGrpc.getTakeRestorePointMethod(), request),
+                timeout,
+                Function.identity()));
+        if (!answer.getObstacle().isEmpty()) {
+            throw new LograftException(
+                    ErrorCode.REQUEST_TIMED_OUT, "the restore point is not saved yet, because " + answer.getObstacle());
+        }
+        return new SavedPoint(
+                Instant.ofEpochMilli(answer.getTimeMs()),
+                answer.getGroupCount(),
+                answer.getQueueCount(),
+                List.copyOf(answer.getTopicsWithoutUploadsList()));
     }
 
     /**

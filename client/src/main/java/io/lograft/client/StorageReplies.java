@@ -51,7 +51,8 @@ final class StorageReplies {
                 new StorageStatus.BackupTimes(
                         when(broker.getMetadataSavedMs() > 0, Instant.ofEpochMilli(broker.getMetadataSavedMs())),
                         when(broker.getOffsetsSavedMs() > 0, Instant.ofEpochMilli(broker.getOffsetsSavedMs())),
-                        Duration.ofMillis(broker.getBackupBehindMs())));
+                        Duration.ofMillis(broker.getBackupBehindMs()),
+                        when(!broker.getBackupObstacle().isEmpty(), broker.getBackupObstacle())));
     }
 
     private static StorageStatus.Topic topic(List<StoredPartition> partitions) {
@@ -132,7 +133,8 @@ final class StorageReplies {
                                 reply.getProblemsList().stream().map(StorageReplies::damage))
                         .limit(PROBLEMS_MAX)
                         .toList(),
-                List.copyOf(leftovers.values()));
+                List.copyOf(leftovers.values()),
+                earlier.backupCount() + reply.getBackupCount());
     }
 
     private static StorageVerification.Damage damage(StorageProblem problem) {

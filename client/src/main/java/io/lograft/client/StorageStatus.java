@@ -52,9 +52,19 @@ public record StorageStatus(
     /**
      * When the newest backups were written. A backup follows each change, so an old one is current unless it is behind.
      *
+     * @param offsetsSaved the time of the newest restore point
      * @param behind the longest time for which the backup of a change has been tried
+     * @param obstacle what the next restore point waits for; empty unless one is under way
      */
-    public record BackupTimes(Optional<Instant> metadataSaved, Optional<Instant> offsetsSaved, Duration behind) {}
+    public record BackupTimes(
+            Optional<Instant> metadataSaved,
+            Optional<Instant> offsetsSaved,
+            Duration behind,
+            Optional<String> obstacle) {
+        public BackupTimes(Optional<Instant> metadataSaved, Optional<Instant> offsetsSaved, Duration behind) {
+            this(metadataSaved, offsetsSaved, behind, Optional.empty());
+        }
+    }
 
     /** Of all brokers together. */
     public BackupTimes backups() {
@@ -65,7 +75,8 @@ public record StorageStatus(
                 all.stream()
                         .map(BackupTimes::behind)
                         .max(Comparator.naturalOrder())
-                        .orElse(Duration.ZERO));
+                        .orElse(Duration.ZERO),
+                all.stream().flatMap(one -> one.obstacle().stream()).findFirst());
     }
 
     /**

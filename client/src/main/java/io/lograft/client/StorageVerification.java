@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param sizeBytes of the records in those objects
  * @param problems the first 1,000 of {@code problemCount}
  * @param leftovers they cost space, but harm no record
+ * @param backupCount of the intact restore points and backups of metadata and schemas. They are checked only with all topics
  */
 public record StorageVerification(
         int partitionCount,
@@ -25,7 +26,18 @@ public record StorageVerification(
         long sizeBytes,
         long problemCount,
         List<Damage> problems,
-        List<Leftovers> leftovers) {
+        List<Leftovers> leftovers,
+        int backupCount) {
+    public StorageVerification(
+            int partitionCount,
+            long objectCount,
+            long sizeBytes,
+            long problemCount,
+            List<Damage> problems,
+            List<Leftovers> leftovers) {
+        this(partitionCount, objectCount, sizeBytes, problemCount, problems, leftovers, 0);
+    }
+
     /** How much is downloaded. */
     public enum Depth {
         /** Every byte. */
@@ -38,7 +50,7 @@ public record StorageVerification(
      * A missing or damaged object, page or manifest, which affects the offsets from {@code baseOffset} to below {@code
      * nextOffset}.
      *
-     * @param topic its name, followed by "(deleted)" if it is deleted
+     * @param topic its name, followed by "(deleted)" if it is deleted. Empty for a backup, which has only a key and a message
      */
     public record Damage(String topic, int partition, long baseOffset, long nextOffset, String key, String message) {}
 

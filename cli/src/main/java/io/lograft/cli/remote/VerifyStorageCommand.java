@@ -13,6 +13,9 @@ import io.lograft.client.StorageAdmin;
 import io.lograft.client.StorageStatus;
 import io.lograft.client.StorageVerification;
 import io.lograft.model.Amount;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,7 +32,8 @@ final class VerifyStorageCommand extends ClusterVerb {
     @Parameters(
             arity = "0..1",
             paramLabel = "TOPIC",
-            description = "Only this topic. Default: all topics, including deleted ones that can be restored.")
+            description =
+                    "Only this topic. Default: the backups and all topics, including deleted ones that can be restored.")
     private String topic = "";
 
     @Option(names = "--quick", description = "Check each object's size and footer, but do not download its records.")
@@ -72,9 +76,12 @@ final class VerifyStorageCommand extends ClusterVerb {
     }
 
     private void print(ResultStream out, StorageVerification found) {
-        if (!found.problems().isEmpty()) {
+        Map<Boolean, List<StorageVerification.Damage>> isOfBackup = found.problems().stream()
+                .collect(Collectors.partitioningBy(problem -> problem.topic().isEmpty()));
+        if (!isOfBackup.get(false).isEmpty()) {
             Table table = new Table("TOPIC", "PARTITION", "FIRST-OFFSET", "LAST-OFFSET", "PROBLEM");
-            found.problems()
+            isOfBackup
+                    .get(false)
                     .forEach(problem -> table.row(
                             problem.topic(),
                             problem.partition(),
@@ -83,12 +90,16 @@ final class VerifyStorageCommand extends ClusterVerb {
                             problem.message()));
             out.print(table);
         }
+        isOfBackup.get(true).forEach(problem -> out.println("backup: " + problem.message()));
         if (found.problemCount() > found.problems().size()) {
             out.println(Amount.present(found.problemCount() - found.problems().size(), "more problem") + " not listed");
         }
         out.println(Amount.of(found.objectCount(), "intact object") + " with " + found.sizeBytes()
                 + " bytes of records in " + Amount.of(found.partitionCount(), "partition")
                 + (isQuick ? " (the records were not downloaded)" : ""));
+        if (found.backupCount() > 0) {
+            out.println(Amount.of(found.backupCount(), "intact backup") + " of metadata, schemas and offsets");
+        }
         found.leftovers().forEach(keys -> out.println("note: " + note(keys)));
     }
 

@@ -128,6 +128,7 @@ class PlantedTroublesTest {
                         "RequestsFailing",
                         "TransactionOpenTooLong",
                         "UploadsBehind",
+                        "RestorePointAgeing",
                         "VoterMissing",
                         "WritesSlow");
     }

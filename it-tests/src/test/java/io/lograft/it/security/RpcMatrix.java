@@ -119,8 +119,8 @@ abstract class RpcMatrix {
             CreateMirror AlterMirror EndMirror VerifyMirror | alter cluster
             ReportCopies | brokers
             DescribeStorage | describe cluster
-            CheckStorage VerifyStorage | alter cluster
-            ProbeStorage | brokers
+            CheckStorage VerifyStorage TakeRestorePoint | alter cluster
+            ProbeStorage ReadPointParts | brokers
             RegisterSchema | write subject:s | subject: "s"
             FindSchema | describe subject:s | subject: "s" version: 1
             ListSchemas CheckSchema DescribeSchemaConfig | describe subject:s | subject: "s"

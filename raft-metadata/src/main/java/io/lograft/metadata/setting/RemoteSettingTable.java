@@ -79,7 +79,7 @@ public final class RemoteSettingTable {
                     "remote.storage.backup.interval.ms", millis(1_000, DAY_MS))
             .byDefault(60_000)
             .described(
-                    "How often the offsets of groups and queues are backed up in remote storage, if they have changed.");
+                    "How often a restore point is tried. One that needs uploads is taken only once in remote.upload.interval.ms.");
 
     public static final Setting<Boolean> REMOTE_STORAGE = ofRemoteTopics("remote.storage.enable", flag())
             .byDefault(false)

@@ -47,6 +47,7 @@ import io.lograft.broker.host.DirectoryAdmin;
 import io.lograft.broker.host.LogStorages;
 import io.lograft.broker.metrics.MicrometerMetrics;
 import io.lograft.broker.monitoring.OwnProcess;
+import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.replica.compaction.Compactor;
 import io.lograft.broker.service.SchemaValidation;
 import io.lograft.broker.service.SettingSources;
@@ -247,8 +248,9 @@ public final class BrokerNode implements AutoCloseable {
         schemas = new NodeRegistry(
                 serviceParts, sharedServices, security, NodeRegistry.records(ownClients, readBudget, session), fatal);
         NodeRestores restores = new NodeRestores(serviceParts, sharedServices, remote, systemThreads, schemas.store());
+        Backups backups = restores.startBackups(metrics);
         storageService = new StorageInspection(remote, config.remote(), member, systemThreads)
-                .service(sharedServices.state(), sharedServices.replicas(), restores.startBackups(metrics), fatal);
+                .service(sharedServices.state(), sharedServices.replicas(), backups, fatal);
         mirrors = NodeMirrors.of(serviceParts, sharedServices, schemas.store(), fatal);
         balance = new NodeBalance(serviceParts, systemThreads.loop("balancer", Clock.SYSTEM));
         insight = new NodeInsight(serviceParts, sharedServices, security, metrics, fatal);
@@ -281,6 +283,7 @@ public final class BrokerNode implements AutoCloseable {
                                 balance.service(sharedServices),
                                 storageService,
                                 restores.service(),
+                                restores.backupService(backups),
                                 insight.diagnostics(),
                                 insight.historyService(),
                                 security.service(serviceParts.clientCommands()))),

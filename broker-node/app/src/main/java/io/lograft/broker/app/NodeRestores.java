@@ -3,6 +3,8 @@ package io.lograft.broker.app;
 import io.grpc.BindableService;
 import io.lograft.broker.api.offsets.OffsetQueries;
 import io.lograft.broker.api.operations.LeaderQuestions;
+import io.lograft.broker.api.remote.BackupServiceApi;
+import io.lograft.broker.api.remote.PointPeers;
 import io.lograft.broker.api.restore.RestoreServiceApi;
 import io.lograft.broker.app.config.RemoteConfig;
 import io.lograft.broker.app.remote.RemoteStorage;
@@ -14,8 +16,12 @@ import io.lograft.broker.metrics.BrokerMetrics;
 import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.LedParts;
+import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.backup.SchemaSeries;
 import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.legacy.ShardBackups;
+import io.lograft.broker.remote.point.PointObstacle;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.OffsetDelivery;
@@ -33,6 +39,7 @@ import io.lograft.model.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -55,11 +62,7 @@ record NodeRestores(
                 shared.state(), new OffsetQueries(shared.replicas(), parts.facts(), shared.offsets()), parts.peers());
         BackupContext context = new BackupContext(
                 parts.config().brokerId(), parts.session()::image, remote.callsOn(writers), remote.loop(), writers);
-        Backups backups = new Backups(
-                context,
-                new CoordinatedOffsets(
-                        parts.coordinators()::snapshots, shared.queues()::snapshots, parts.session()::image),
-                partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers));
+
         // A read waits while the registry has no leader, and must not hold up the other backups.
         Executor reader = threads.workers("backup-schemas", 1);
         SchemaSeries<RegistryImage> registry = new SchemaSeries<>(
@@ -67,14 +70,49 @@ record NodeRestores(
                 () -> Optional.of(schemas.image()).filter(image -> !image.equals(RegistryImage.EMPTY)),
                 () -> CompletableFuture.supplyAsync(schemas::current, reader),
                 image -> new SchemasBackup(image.schemaCount(), ByteBuffer.wrap(RegistryCodec.snapshotOf(image))));
+        Backups backups = new Backups(
+                context,
+                new RestorePoints.PointSources(parts.session()::barrier, new PointPeers(parts.peers())::ask, registry),
+                new ShardBackups(
+                        context,
+                        coordinated(),
+                        partitions -> CompletableFuture.supplyAsync(() -> leaders.highWatermarks(partitions), writers)),
+                config.backupInterval().toMillis());
+        register(backups.points(), metrics);
         metrics.register(
                 Metric.REMOTE_BACKUP_LAG,
                 () -> Math.max(backups.recency().overdueMs(), registry.overdueMs()) / 1_000.0);
         if (config.url().isPresent()) {
-            backups.start(config.backupInterval().toMillis());
+            backups.start();
             registry.start();
         }
         return backups;
+    }
+
+    private CoordinatedOffsets coordinated() {
+        return new CoordinatedOffsets(
+                parts.coordinators()::snapshots, shared.queues()::snapshots, parts.session()::image);
+    }
+
+    private void register(RestorePoints points, BrokerMetrics metrics) {
+        metrics.register(Metric.RESTORE_POINT_AGE, () -> {
+            long timeMs = points.status().timeMs();
+            return timeMs == 0 ? 0 : Math.max(0, remote.loop().clock().wallMs() - timeMs) / 1_000.0;
+        });
+        for (PointObstacle.Cause cause : PointObstacle.Cause.values()) {
+            metrics.register(
+                    Metric.RESTORE_POINT_DELAY,
+                    cause.name().toLowerCase(Locale.ROOT),
+                    () -> points.status().delayMsBy(cause) / 1_000.0);
+        }
+    }
+
+    BindableService backupService(Backups backups) {
+        return new BackupServiceApi(
+                parts.config().brokerId(),
+                new LedParts(parts.session()::image, coordinated(), shared.offsets(), parts.registry(), remote.logs()),
+                parts.config().remote().url().map(url -> backups.points()),
+                parts.peers());
     }
 
     BindableService service() {

@@ -495,6 +495,18 @@ public enum Metric {
             Type.GAUGE,
             "lograft_remote_backup_lag_seconds",
             "The longest time for which this broker has tried to back up a change of the metadata or of offsets."),
+    RESTORE_POINT_AGE(
+            Section.REMOTE,
+            Type.GAUGE,
+            "lograft_restore_point_age_seconds",
+            "The age of the newest restore point. It is 0 except on the broker that takes them."),
+    RESTORE_POINT_DELAY(
+            Section.REMOTE,
+            Type.GAUGE,
+            "lograft_restore_point_delay_seconds",
+            "For how long the next restore point has been under way, by what it waits for now: controller, coordinator, leader,"
+                    + " transaction, upload, schemas, store or restore.",
+            "cause"),
     REMOTE_REQUESTS(
             Section.REMOTE,
             Type.COUNTER,

@@ -41,7 +41,8 @@ public final class StorageFindings {
                         + Amount.ofSeconds(longest.toSeconds()) + " behind"));
         if (isBehind(status.backups().behind())) {
             troubles.add("the backups of metadata or offsets are "
-                    + Amount.ofSeconds(status.backups().behind().toSeconds()) + " behind");
+                    + Amount.ofSeconds(status.backups().behind().toSeconds()) + " behind"
+                    + status.backups().obstacle().map(why -> ", because " + why).orElse(""));
         }
         return troubles;
     }

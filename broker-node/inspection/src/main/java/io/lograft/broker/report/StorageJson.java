@@ -15,7 +15,11 @@ public final class StorageJson {
     public record Stores(
             List<String> troubles, List<BrokerStore> brokers, List<Integer> silentBrokers, Backups backups) {}
 
-    public record Backups(Optional<Instant> metadataSavedMs, Optional<Instant> offsetsSavedMs, Duration behindMs) {}
+    public record Backups(
+            Optional<Instant> metadataSavedMs,
+            Optional<Instant> offsetsSavedMs,
+            Duration behindMs,
+            Optional<String> obstacle) {}
 
     public record StoreFailure(Instant timeMs, String message) {}
 
@@ -75,6 +79,7 @@ public final class StorageJson {
             boolean intact,
             int partitionCount,
             long objectCount,
+            int backupCount,
             long sizeBytes,
             long problemCount,
             List<StorageVerification.Damage> problems,
@@ -90,7 +95,7 @@ public final class StorageJson {
                 StorageFindings.troubles(status, now),
                 status.brokers().stream().map(StorageJson::broker).toList(),
                 status.silentBrokers(),
-                new Backups(backups.metadataSaved(), backups.offsetsSaved(), backups.behind()));
+                new Backups(backups.metadataSaved(), backups.offsetsSaved(), backups.behind(), backups.obstacle()));
     }
 
     private static BrokerStore broker(StorageStatus.Broker broker) {
@@ -167,6 +172,7 @@ public final class StorageJson {
                 found.problemCount() == 0,
                 found.partitionCount(),
                 found.objectCount(),
+                found.backupCount(),
                 found.sizeBytes(),
                 found.problemCount(),
                 found.problems(),

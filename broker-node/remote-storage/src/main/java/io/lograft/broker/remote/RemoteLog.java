@@ -62,7 +62,7 @@ public final class RemoteLog {
     /** The last step has failed, and expiry has not been considered since. */
     private boolean hasFailed;
 
-    /** The records below have waited for a whole interval, and are uploaded even if they take several objects. */
+    /** The records below have waited for a whole interval or are asked for, and are uploaded even if they take several objects. */
     private long overdueOffset;
 
     private long dueSinceMs = Long.MAX_VALUE;
@@ -101,6 +101,11 @@ public final class RemoteLog {
     /** What retention would delete by the last look, if nothing held it. Empty if the replica's own retention applies. */
     public OptionalLong expiredBelow() {
         return expiredBelow;
+    }
+
+    /** A restore point needs the records below this offset, so they are due from the next look on. */
+    public void hasten(long belowOffset) {
+        overdueOffset = Math.max(overdueOffset, belowOffset);
     }
 
     /** For how long an upload has been due without being committed; 0 if none is due. */

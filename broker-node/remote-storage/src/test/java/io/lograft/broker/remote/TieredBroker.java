@@ -452,6 +452,10 @@ public final class TieredBroker implements Clock {
         return loop;
     }
 
+    public PartitionRegistry registry() {
+        return registry;
+    }
+
     public RemoteLogs uploads() {
         return logs;
     }

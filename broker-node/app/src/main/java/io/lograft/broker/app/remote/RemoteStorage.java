@@ -108,7 +108,7 @@ public final class RemoteStorage implements AutoCloseable {
         return store;
     }
 
-    RemoteLogs logs() {
+    public RemoteLogs logs() {
         return logs;
     }
 

@@ -19,6 +19,7 @@ import io.lograft.broker.transport.RelayRegistry;
 import io.lograft.proto.v1.AddPartitionsRequest;
 import io.lograft.proto.v1.AdminServiceGrpc;
 import io.lograft.proto.v1.AlterTopicRequest;
+import io.lograft.proto.v1.BackupServiceGrpc;
 import io.lograft.proto.v1.BalanceServiceGrpc;
 import io.lograft.proto.v1.CommitOffsetsRequest;
 import io.lograft.proto.v1.ConsumerHeartbeatRequest;
@@ -287,6 +288,8 @@ final class RpcRules {
         users(RemoteStorageServiceGrpc.getCheckStorageMethod()).onCluster(ALTER);
         users(RemoteStorageServiceGrpc.getVerifyStorageMethod()).onCluster(ALTER);
         brokers(RemoteStorageServiceGrpc.getProbeStorageMethod());
+        users(BackupServiceGrpc.getTakeRestorePointMethod()).onCluster(ALTER);
+        brokers(BackupServiceGrpc.getReadPointPartsMethod());
     }
 
     private static void restores() {

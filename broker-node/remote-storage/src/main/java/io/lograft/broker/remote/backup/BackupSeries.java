@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.backup;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
@@ -29,7 +31,9 @@ public final class BackupSeries {
     /** The content of the newest backup; null if it is not known. */
     private List<?> saved;
 
-    private boolean isBusy;
+    /** Completes when the last backup is over, with or without success. */
+    private CompletableFuture<?> turn = completedFuture(null);
+
     private long savedMs;
     private long changedSinceMs = Long.MAX_VALUE;
     private long warnAtMs = Long.MIN_VALUE;
@@ -57,23 +61,53 @@ public final class BackupSeries {
      * @param bytesAt encodes the backup of a time, on another thread
      */
     public void offer(List<?> content, long order, LongFunction<byte[]> bytesAt) {
-        if (isBusy || content.equals(saved)) {
-            return;
+        if (turn.isDone()) {
+            var unused = save(content, order, context.loop().clock().wallMs(), bytesAt);
         }
-        isBusy = true;
-        changedSinceMs = Math.min(changedSinceMs, context.loop().clock().nowMs());
-        long wallMs = context.loop().clock().wallMs();
-        var unused = listed().thenComposeAsync(
-                        before -> content.isEmpty() && before.isEmpty()
-                                ? CompletableFuture.completedFuture(before)
-                                : write(before, next(before, order, wallMs), bytesAt),
-                        context.encoders())
-                .whenCompleteAsync((after, failure) -> written(content, after, failure), context.loop());
+    }
+
+    /** As {@link #offer}, but it waits for its turn, and completes once the store has the content. */
+    CompletableFuture<Void> save(List<?> content, long order, long wallMs, LongFunction<byte[]> bytesAt) {
+        CompletableFuture<Void> saving = turn.thenCompose(free -> {
+            if (content.equals(saved)) {
+                return completedFuture(null);
+            }
+            changedSinceMs = Math.min(changedSinceMs, context.loop().clock().nowMs());
+            return listed().thenComposeAsync(
+                            before -> content.isEmpty() && before.isEmpty()
+                                    ? completedFuture(before)
+                                    : write(before, next(before, order, wallMs), bytesAt),
+                            context.encoders())
+                    .handleAsync((after, failure) -> written(content, after, failure), context.loop())
+                    .thenCompose(pruned -> pruned);
+        });
+        turn = saving.exceptionally(logged -> null);
+        return saving;
+    }
+
+    /** The next backup is written even if its content is unchanged. */
+    void forget() {
+        saved = null;
+    }
+
+    /** Learns the time of the newest backup, which another broker may have written. */
+    void recall() {
+        turn = turn.thenCompose(free -> listed())
+                .handleAsync(
+                        (found, failure) -> {
+                            if (failure == null) {
+                                dateBy(found);
+                            } else {
+                                warn("cannot list the backups", failure);
+                            }
+                            return null;
+                        },
+                        context.loop());
     }
 
     private CompletableFuture<List<String>> listed() {
         return keys != null
-                ? CompletableFuture.completedFuture(keys)
+                ? completedFuture(keys)
                 : context.store()
                         .listAll(directory)
                         .thenApply(found ->
@@ -100,23 +134,29 @@ public final class BackupSeries {
                 .thenApply(done -> after);
     }
 
-    private void written(List<?> content, List<String> after, Throwable failure) {
+    private CompletableFuture<Void> written(List<?> content, List<String> after, Throwable failure) {
         if (failure != null) {
             // The write may have taken place nevertheless.
             saved = null;
             end(null, "cannot write a backup", failure);
-            return;
+            return CompletableFuture.failedFuture(failure);
         }
         saved = content;
-        after.forEach(key -> BackupKeys.parse(key).ifPresent(version -> savedMs = version.timeMs()));
+        dateBy(after);
         changedSinceMs = Long.MAX_VALUE;
         List<String> old = outdated(after);
-        CompletableFuture<Void> pruned = old.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : context.store().delete(old);
-        var unused = pruned.whenCompleteAsync(
-                (done, refusal) -> end(after.subList(old.size(), after.size()), "cannot delete old backups", refusal),
+        CompletableFuture<Void> pruned =
+                old.isEmpty() ? completedFuture(null) : context.store().delete(old);
+        return pruned.handleAsync(
+                (done, refusal) -> {
+                    end(after.subList(old.size(), after.size()), "cannot delete old backups", refusal);
+                    return null;
+                },
                 context.loop());
+    }
+
+    private void dateBy(List<String> present) {
+        present.forEach(key -> BackupKeys.parse(key).ifPresent(version -> savedMs = version.timeMs()));
     }
 
     /** The first keys, up to the oldest backup that is kept. */
@@ -128,7 +168,7 @@ public final class BackupSeries {
     }
 
     private void end(List<String> left, String trouble, Throwable failure) {
-        isBusy = false;
+
         keys = failure == null ? List.copyOf(left) : null;
         if (failure != null) {
             warn(trouble, failure);

@@ -5,28 +5,24 @@ import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.TopicId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
- * Writes this broker's share of the cluster's backups: the offsets that it coordinates, and the metadata if it is the
- * first live broker. Owned by: the context's loop, but for the public methods, which any thread may call.
+ * This broker's share of the cluster's backups: the metadata and the restore points, if it is the first live broker.
+ * Owned by: the context's loop, but for the public methods, which any thread may call.
  */
 public final class Backups {
-    private static final long METADATA_LOOK_MS = 2_000;
-    private static final int METADATA_KEPT = 10;
+    private static final long LOOK_MS = 2_000;
 
     /**
      * The offsets in one partition of an internal topic, which this broker leads in that epoch.
      *
-     * @param outputs the topics that groups write to in their transactions, or queues their dead letters
+     * @param outputs the topics that groups write to in their transactions, or queues their dead letters. Only
+     *     {@link ShardBackups} needs them
      */
     public record ShardOffsets(
             BackupKeys kind,
@@ -47,36 +43,44 @@ public final class Backups {
     public record Recency(long metadataSavedMs, long offsetsSavedMs, long overdueMs) {}
 
     private final BackupContext context;
-    private final ShardBackups offsets;
+    private final ShardBackups legacy;
 
-    /** Null while another broker is in charge. */
-    private BackupSeries metadata;
-
-    private List<Object> digest = List.of();
-    private long digestIndex = -1;
+    private final MetadataSeries metadata;
+    private final RestorePoints points;
+    private final long intervalMs;
 
     /** A restore that nobody finishes would keep the cluster from writing backups, so its time counts as overdue. */
     private long restoringSinceMs = Long.MAX_VALUE;
 
     private volatile Recency recency = new Recency(0, 0, 0);
 
-    public Backups(
-            BackupContext context,
-            Supplier<CompletableFuture<List<ShardOffsets>>> coordinators,
-            ShardBackups.Ends ends) {
+    public Backups(BackupContext context, RestorePoints.PointSources sources, ShardBackups legacy, long intervalMs) {
         this.context = context;
-        this.offsets = new ShardBackups(context, coordinators, ends);
+        this.legacy = legacy;
+        this.metadata = new MetadataSeries(context);
+        this.points = new RestorePoints(context, sources, metadata, intervalMs);
+        this.intervalMs = intervalMs;
     }
 
     /** Runs until the loop is closed. */
-    public void start(long offsetsIntervalMs) {
-        context.loop().scheduleEvery(METADATA_LOOK_MS, this::lookAtMetadata);
-        context.loop().scheduleEvery(METADATA_LOOK_MS, this::publishRecency);
-        offsets.start(offsetsIntervalMs);
+    public void start() {
+        metadata.start();
+        points.start();
+        legacy.start(intervalMs);
+        context.loop().scheduleEvery(LOOK_MS, this::publishRecency);
+    }
+
+    public RestorePoints points() {
+        return points;
     }
 
     public Recency recency() {
-        return recency;
+        Recency others = recency;
+        RestorePoints.PointStatus point = points.status();
+        return new Recency(
+                others.metadataSavedMs(),
+                Math.max(others.offsetsSavedMs(), point.timeMs()),
+                Math.max(others.overdueMs(), point.delayMs()));
     }
 
     private void publishRecency() {
@@ -84,11 +88,9 @@ public final class Backups {
         boolean isRestoring = context.image().get().remote().isBeingRestored();
         restoringSinceMs = isRestoring ? Math.min(restoringSinceMs, nowMs) : Long.MAX_VALUE;
         recency = new Recency(
-                metadata == null ? 0 : metadata.savedMs(),
-                offsets.savedMs(),
-                LongStream.concat(
-                                Stream.ofNullable(metadata).mapToLong(BackupSeries::overdueMs),
-                                LongStream.of(offsets.overdueMs()))
+                metadata.savedMs(),
+                legacy.savedMs(),
+                LongStream.of(metadata.overdueMs(), legacy.overdueMs())
                         .reduce(isRestoring ? nowMs - restoringSinceMs : 0, Math::max));
     }
 
@@ -96,21 +98,5 @@ public final class Backups {
     public static boolean isWorthSaving(ClusterImage image) {
         return image.metadataVersion() >= MetadataVersion.KAFKA_PARITY
                 && !image.remote().isBeingRestored();
-    }
-
-    private void lookAtMetadata() {
-        ClusterImage image = context.image().get();
-        if (!isWorthSaving(image) || !image.isFirstLive(context.self())) {
-            metadata = null;
-            return;
-        }
-        if (metadata == null) {
-            metadata = new BackupSeries(context, BackupKeys.METADATA.prefix(image.clusterId()), METADATA_KEPT);
-        }
-        if (image.index() != digestIndex) {
-            digestIndex = image.index();
-            digest = MetadataDigest.of(image);
-        }
-        metadata.offer(digest, image.index(), timeMs -> new MetadataBackup(image, timeMs).toBytes());
     }
 }

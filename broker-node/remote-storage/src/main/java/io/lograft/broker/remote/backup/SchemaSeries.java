@@ -1,5 +1,7 @@
 package io.lograft.broker.remote.backup;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.metadata.image.ClusterImage;
@@ -10,15 +12,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The backups of the schema registry, which the first live broker writes. Owned by: the context's loop, but for the
- * public methods, which any thread may call.
+ * The backups of the schema registry, which the first live broker writes. Owned by: the context's loop, but for
+ * {@link #start} and {@link #overdueMs}, which any thread may call.
  *
  * <p>A backup sorts by the metadata's index, so that of a former writer is never the newest. But a broker with new
  * metadata may have an old copy of the registry. So it saves a state only after it has caught up at that index.
  *
  * @param <S> an immutable state of the registry. A state that equals the saved one is not saved again
  */
-public final class SchemaSeries<S> {
+public final class SchemaSeries<S> implements BackupPart {
     private static final long LOOK_MS = 2_000;
     private static final int KEPT = 3;
 
@@ -65,6 +67,40 @@ public final class SchemaSeries<S> {
         return overdueMs;
     }
 
+    @Override
+    public CompletableFuture<Void> save() {
+        long index = context.image().get().index();
+        return catchUp.get()
+                .thenComposeAsync(
+                        done -> state.get()
+                                .map(newest -> saveNow(newest, index))
+                                .orElseGet(() -> completedFuture(null)),
+                        context.loop());
+    }
+
+    @Override
+    public void forget() {
+        Optional.ofNullable(series).ifPresent(BackupSeries::forget);
+    }
+
+    private CompletableFuture<Void> saveNow(S newest, long index) {
+        if (series == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("this broker saves no schemas yet"));
+        }
+        accept(newest, index);
+        return series.save(
+                List.of(newest),
+                confirmed.index(),
+                context.loop().clock().wallMs(),
+                timeMs -> encoder.apply(newest).encode());
+    }
+
+    /** Two reads may overtake each other, and the later state must not sort before the earlier one. */
+    private void accept(S newest, long index) {
+        confirmed = new Confirmed<>(newest, confirmed == null ? index : Math.max(index, confirmed.index()));
+        unconfirmedSinceMs = Long.MAX_VALUE;
+    }
+
     private void look() {
         ClusterImage image = context.image().get();
         Optional<S> present = state.get();
@@ -103,8 +139,7 @@ public final class SchemaSeries<S> {
             asking.warn("cannot read the newest schemas for a backup", failure);
         } else if (asking.equals(series)) {
             state.get().ifPresent(newest -> {
-                confirmed = new Confirmed<>(newest, index);
-                unconfirmedSinceMs = Long.MAX_VALUE;
+                accept(newest, index);
                 save(confirmed);
             });
         }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Compares the bucket with the metadata: first each partition's objects, and then the list of keys. A call works for a
+ * Compares the bucket with the metadata: the backups, each partition's objects, and then the list of keys. A call works for a
  * few seconds, and returns a cursor. The cursor is all the state, so any broker can continue. Blocks; safe for use by
  * several threads.
  */
@@ -28,6 +28,9 @@ public record BucketVerifier(StoreCalls store, VerifiedMetadata metadata, LongSu
     public VerifyStorageResponse verify(Optional<TopicId> topic, VerifyStorageRequest request) throws StoreException {
         VerificationStep step = new VerificationStep(this, request.getQuick());
         ClusterImage image = metadata.confirmed();
+        if (topic.isEmpty() && !request.hasCursor()) {
+            new BackupVerifier(step, image).run();
+        }
         VerificationCursor cursor = request.getCursor();
         if (!cursor.hasAfterKey()) {
             cursor = verifyPartitions(step, image, topic, cursor);

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.inspect;
 
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.point.PointObstacle;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.UploadState;
 import io.lograft.broker.remote.store.WatchedStore;
@@ -60,6 +61,7 @@ public record StorageFacts(
         broker.setMetadataSavedMs(recency.metadataSavedMs())
                 .setOffsetsSavedMs(recency.offsetsSavedMs())
                 .setBackupBehindMs(recency.overdueMs());
+        backups.points().status().obstacle().map(PointObstacle::text).ifPresent(broker::setBackupObstacle);
         store.lastFailure().map(StorageFacts::failure).ifPresent(broker::setLastFailure);
         store.failingSinceMs().ifPresent(broker::setFailingSinceMs);
         return broker.build();

@@ -56,6 +56,10 @@ final class VerificationStep {
                 .setSizeBytes(response.getSizeBytes() + object.sizeBytes());
     }
 
+    void verifiedBackup() {
+        response.setBackupCount(response.getBackupCount() + 1);
+    }
+
     void finishedPartition() {
         response.setPartitionCount(response.getPartitionCount() + 1);
         advanced();

@@ -2,6 +2,7 @@ package io.lograft.broker.remote.legacy;
 
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.image.TopicImage;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Saves the offsets that this broker coordinates. Owned by: the context's loop. */
+/** Saves the offsets that this broker coordinates, until the cluster takes restore points. Owned by: the context's loop. */
 public final class ShardBackups {
     private static final long LOOK_MS = 2_000;
 
@@ -74,6 +75,10 @@ public final class ShardBackups {
 
     /** The ends are asked after the offsets, so they include all that was written for those offsets. */
     private void askForOffsets() {
+        if (RestorePoints.areTakenIn(context.image().get())) {
+            offsets = Map.of();
+            return;
+        }
         if (isAsking || !Backups.isWorthSaving(context.image().get())) {
             return;
         }

@@ -1,17 +1,16 @@
 package io.lograft.broker.remote.restore;
 
+import io.lograft.broker.remote.backup.MetadataSeries;
+import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.SavedProgress;
-import io.lograft.broker.remote.store.StoreException;
-import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.PartitionId;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,13 +38,13 @@ record ClusterBackup(
 
     static CompletableFuture<NewestBackup<MetadataBackup>> metadataOf(BucketReader bucket, String clusterId) {
         return versions(bucket, clusterId)
-                .thenCompose(versions -> NewestBackup.among(bucket.store(), versions, ClusterBackup::decode));
+                .thenCompose(versions -> NewestBackup.among(bucket.store(), versions, MetadataSeries::decode));
     }
 
     static CompletableFuture<ClusterBackup> read(BucketReader bucket, String clusterId) {
         return metadataOf(bucket, clusterId).thenCompose(newest -> {
             MetadataBackup metadata = checked(newest, clusterId);
-            return pointOf(bucket, metadata.image()).thenCompose(point -> {
+            return ownOrInheritedPoint(bucket, metadata.image()).thenCompose(point -> {
                 var schemas = schemasOf(bucket, clusterId);
                 Function<BackupKeys, CompletableFuture<SavedProgress>> legacy =
                         kind -> point.content().isPresent()
@@ -72,9 +71,27 @@ record ClusterBackup(
         });
     }
 
+    /** Until a restored cluster has saved offsets of its own, the point that it has come from still holds. */
+    private static CompletableFuture<NewestBackup<RestorePoint>> ownOrInheritedPoint(
+            BucketReader bucket, ClusterImage image) {
+        return pointOf(bucket, image).thenCompose(own -> {
+            Optional<String> source = image.remote().origin().map(OriginRecord::source);
+            if (source.isEmpty()
+                    || own.content().isPresent()
+                    || !own.notes().isEmpty()
+                    || !RestorePoints.areTakenIn(image)) {
+                return CompletableFuture.completedFuture(own);
+            }
+            return metadataOf(bucket, source.get())
+                    .thenCompose(former -> former.content()
+                            .map(saved -> ownOrInheritedPoint(bucket, saved.image()))
+                            .orElseGet(() -> CompletableFuture.completedFuture(own)));
+        });
+    }
+
     /** Restored metadata may have an older version again. The cluster's restore points are outdated then. */
     static CompletableFuture<NewestBackup<RestorePoint>> pointOf(BucketReader bucket, ClusterImage image) {
-        return image.metadataVersion() < MetadataVersion.BROKER_HEALTH
+        return !RestorePoints.areTakenIn(image)
                 ? CompletableFuture.completedFuture(new NewestBackup<>(Optional.empty(), 0, List.of()))
                 : NewestBackup.in(bucket.store(), BackupKeys.POINTS.prefix(image.clusterId()), RestorePoint::decode);
     }
@@ -97,14 +114,6 @@ record ClusterBackup(
                     + "; its keys must keep their names");
         }
         return metadata;
-    }
-
-    private static MetadataBackup decode(String key, byte[] bytes) throws StoreException {
-        try {
-            return MetadataBackup.read(key, new ByteArrayInputStream(bytes));
-        } catch (IOException unreadable) {
-            throw new StoreException(StoreException.Kind.DAMAGED, unreadable.getMessage(), unreadable);
-        }
     }
 
     ClusterImage image() {

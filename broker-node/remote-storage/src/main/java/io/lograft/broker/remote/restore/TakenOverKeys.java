@@ -1,6 +1,7 @@
 package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.concurrent.GracePeriod;
+import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.RemoteKeys;
@@ -10,6 +11,7 @@ import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import java.util.List;
@@ -91,9 +93,12 @@ public final class TakenOverKeys {
     /** Until then the source's backup may be the only one, as this cluster's may be from before the restore. */
     private CompletableFuture<Boolean> isTakeOverBackedUp(String clusterId) {
         return ClusterBackup.metadataOf(context.bucket(), clusterId)
-                .thenApply(newest -> newest.content()
-                        .filter(saved -> !saved.image().remote().takenOver().isEmpty())
-                        .isPresent());
+                .thenCompose(newest -> newest.content()
+                        .map(MetadataBackup::image)
+                        .filter(saved -> !saved.remote().takenOver().isEmpty())
+                        .map(saved -> ClusterBackup.pointOf(context.bucket(), saved)
+                                .thenApply(point -> point.content().isPresent() || !RestorePoints.areTakenIn(saved)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(false)));
     }
 
     private CompletableFuture<List<Void>> sweepCluster(String clusterId) {

@@ -79,6 +79,11 @@ final class RemoteLogRuntime {
         return new UploadState(overdueMs(), lastFailure);
     }
 
+    void uploadNow(long belowOffset) {
+        core.hasten(belowOffset);
+        look();
+    }
+
     void look() {
         Optional<RemotePart> replica = partition.replica().map(PartitionRuntime::remote);
         if (isStopped || isLooking || replica.isEmpty()) {

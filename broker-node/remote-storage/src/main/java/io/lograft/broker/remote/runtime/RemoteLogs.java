@@ -12,6 +12,7 @@ import io.lograft.metadata.image.PartitionImage;
 import io.lograft.metadata.image.TopicImage;
 import io.lograft.model.PartitionId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -77,6 +78,12 @@ public final class RemoteLogs {
                     return states;
                 },
                 context.loop());
+    }
+
+    /** Uploads the records below an offset without waiting for the interval. It is ignored unless the partition is led here. */
+    public void uploadNow(PartitionId id, long belowOffset) {
+        context.loop()
+                .execute(() -> Optional.ofNullable(led.get(id)).ifPresent(runtime -> runtime.uploadNow(belowOffset)));
     }
 
     private void tick() {

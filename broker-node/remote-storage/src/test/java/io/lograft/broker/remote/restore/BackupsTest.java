@@ -11,16 +11,19 @@ import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What is backed up while a cluster runs, and what that costs. */
+/** What is backed up while a cluster runs below metadata version 7, and what that costs. */
 final class BackupsTest {
     private static final String METADATA = BackupKeys.METADATA.prefix("cluster");
     private static final String GROUPS = BackupKeys.GROUPS.prefix("cluster");
 
     private final TieredBroker broker = RestoreRig.tiered();
     private final List<Backups.ShardOffsets> shards = new ArrayList<>();
-    private final Backups backups = RestoreRig.backUp(broker, shards);
+    private final Backups backups = RestoreRig.backUpAtVersion6(
+            broker, () -> shards, partitions -> CompletableFuture.completedFuture(Map.of()));
 
     private void coordinate(int leaderEpoch, long... offsets) {
         List<SavedOffset> saved = new ArrayList<>();

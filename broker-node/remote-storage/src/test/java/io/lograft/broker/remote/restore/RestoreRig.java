@@ -4,14 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.BackupPart;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.MetadataSeries;
+import io.lograft.broker.remote.backup.RestorePoints;
+import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.store.StoreCalls;
 import io.lograft.broker.remote.store.ThreadedStoreCalls;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Assertions;
 
 /** Joins backups and restores to a {@link TieredBroker}. All runs on the test's thread. */
 final class RestoreRig {
@@ -68,13 +84,52 @@ final class RestoreRig {
         return new BackupContext(SELF, broker::image, calls(broker), broker.loop(), Runnable::run);
     }
 
-    /** Saves whatever the list holds, each second. */
-    static Backups backUp(TieredBroker broker, List<Backups.ShardOffsets> shards) {
+    /** Saves the metadata as they change, and one restore point with these offsets. */
+    static void backUp(TieredBroker broker, List<Backups.ShardOffsets> shards) {
+        new MetadataSeries(backupContext(broker)).start();
+        Function<BackupKeys, List<SavedOffset>> ofKind = kind -> shards.stream()
+                .filter(shard -> shard.kind() == kind)
+                .flatMap(shard -> shard.offsets().stream())
+                .toList();
+        save(
+                broker,
+                new RestorePoint(ofKind.apply(BackupKeys.GROUPS), ofKind.apply(BackupKeys.QUEUES), new TreeMap<>()));
+    }
+
+    static void save(TieredBroker broker, RestorePoint point) {
+        String directory = BackupKeys.POINTS.prefix(broker.image().clusterId());
+        broker.store.objects.put(
+                new BackupKeys.Version(directory, broker.image().index(), broker.wallMs()).key(), point.encode());
+    }
+
+    /** Of a registry without schemas. */
+    static BackupPart schemas(BackupContext context, Supplier<CompletableFuture<?>> catchUp) {
+        return new SchemaSeries<SchemasBackup>(context, Optional::empty, catchUp, state -> state);
+    }
+
+    /** Saves the shards each second, as a cluster does that has not raised its metadata version. */
+    static Backups backUpAtVersion6(
+            TieredBroker broker, Supplier<List<Backups.ShardOffsets>> shards, ShardBackups.Ends ends) {
+        Supplier<ClusterImage> older = () -> ClusterImage.empty()
+                .apply(
+                        broker.image().index(),
+                        broker.image().toRecords().stream()
+                                .map(record -> record instanceof MetadataRecord.ClusterRecord
+                                        ? new MetadataRecord.ClusterRecord(
+                                                broker.image().clusterId(),
+                                                Math.min(
+                                                        broker.image().metadataVersion(),
+                                                        MetadataVersion.STORED_PROCEDURES))
+                                        : record)
+                                .toList());
+        BackupContext context = new BackupContext(SELF, older, calls(broker), broker.loop(), Runnable::run);
         Backups backups = new Backups(
-                backupContext(broker),
-                () -> CompletableFuture.completedFuture(List.copyOf(shards)),
-                partitions -> CompletableFuture.completedFuture(Map.of()));
-        backups.start(1_000);
+                context,
+                new RestorePoints.PointSources(
+                        Assertions::fail, (leader, questions) -> Assertions.fail(), schemas(context, Assertions::fail)),
+                new ShardBackups(context, () -> CompletableFuture.completedFuture(List.copyOf(shards.get())), ends),
+                1_000);
+        backups.start();
         return backups;
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.lograft.broker.queue.redrive.RedriveEvent;
 import io.lograft.broker.remote.TieredBroker;
-import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.SavedOffset;
@@ -52,18 +51,11 @@ final class StageRestoreTest {
     void backUp() {
         broker.submit(new MetadataCommand.CreateTopic(
                 INPUT.topic(), "input", 2, 1, new TreeMap<>(), TopicDefaults.STANDARD, 0, false, false));
-        new Backups(
-                        new BackupContext(
-                                RestoreRig.SELF,
-                                broker::image,
-                                RestoreRig.bucket(broker).store(),
-                                broker.loop(),
-                                Runnable::run),
-                        () -> CompletableFuture.completedFuture(Stream.concat(Stream.of(shard()), otherShards.stream())
-                                .toList()),
-                        partitions -> CompletableFuture.completedFuture(
-                                Map.of(ORDERS, doneCount - lostCount, INPUT, 9L, ADDED, 9L)))
-                .start(1_000);
+        RestoreRig.backUpAtVersion6(
+                broker,
+                () -> Stream.concat(Stream.of(shard()), otherShards.stream()).toList(),
+                partitions ->
+                        CompletableFuture.completedFuture(Map.of(ORDERS, doneCount - lostCount, INPUT, 9L, ADDED, 9L)));
         broker.pass(3_000);
     }
 

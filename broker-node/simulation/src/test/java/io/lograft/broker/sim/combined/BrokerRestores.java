@@ -1,11 +1,18 @@
 package io.lograft.broker.sim.combined;
 
+import io.grpc.BindableService;
+import io.lograft.broker.api.remote.BackupServiceApi;
+import io.lograft.broker.api.remote.PointPeers;
 import io.lograft.broker.app.CoordinatedOffsets;
 import io.lograft.broker.cluster.BrokerSession;
 import io.lograft.broker.concurrent.EventLoop;
 import io.lograft.broker.group.runtime.GroupCoordinators;
 import io.lograft.broker.remote.backup.BackupContext;
 import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.RestorePoints;
+import io.lograft.broker.remote.backup.SchemaSeries;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.legacy.ShardBackups;
 import io.lograft.broker.remote.restore.BucketReader;
 import io.lograft.broker.remote.restore.ClusterRestore;
 import io.lograft.broker.remote.restore.OffsetDelivery;
@@ -13,11 +20,9 @@ import io.lograft.broker.remote.restore.RestoreContext;
 import io.lograft.broker.remote.restore.TakenOverKeys;
 import io.lograft.broker.remote.restore.TopicRestore;
 import io.lograft.broker.remote.store.StoreCalls;
-import io.lograft.broker.service.offset.OffsetFinding;
 import io.lograft.broker.sim.SimProcess;
+import io.lograft.broker.transport.PeerCalls;
 import io.lograft.metadata.command.MetadataCommand;
-import io.lograft.metadata.image.PartitionImage;
-import io.lograft.model.PartitionId;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestoreClusterRequest;
 import io.lograft.proto.v1.RestoreClusterResponse;
@@ -25,9 +30,6 @@ import io.lograft.proto.v1.RestoreTopicResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -36,27 +38,41 @@ final class BrokerRestores {
     static final String URL = "s3://sim";
 
     private static final long BACKUP_INTERVAL_MS = 1_000;
-    private static final long ANSWERS_WITHIN_MS = 50;
+
     private static final long LOOK_MS = 2_000;
 
-    private final CombinedCluster cluster;
+    private final BindableService service;
     private final SimProcess process;
     private final BrokerSession session;
     private final TopicRestore topics;
     private final ClusterRestore clusters;
 
     BrokerRestores(CombinedCluster cluster, CombinedBroker broker, GroupCoordinators groups, EventLoop loop) {
-        this.cluster = cluster;
+
         this.process = broker.process();
         this.session = process.member().session();
         CombinedRun run = cluster.run();
         Executor work = process.threads().workers("restore", 2);
         StoreCalls store = run.bucket().callsOf(process);
-        new Backups(
-                        new BackupContext(process.brokerId(), session::image, store, loop, work),
-                        new CoordinatedOffsets(groups::snapshots, broker.queues()::snapshots, session::image),
-                        this::highWatermarks)
-                .start(BACKUP_INTERVAL_MS);
+        BackupContext backing = new BackupContext(process.brokerId(), session::image, store, loop, work);
+        CoordinatedOffsets coordinated =
+                new CoordinatedOffsets(groups::snapshots, broker.queues()::snapshots, session::image);
+        PeerCalls peers = process.member().peers();
+        Backups backups = new Backups(
+                backing,
+                new RestorePoints.PointSources(
+                        session::barrier,
+                        new PointPeers(peers)::ask,
+                        new SchemaSeries<SchemasBackup>(
+                                backing,
+                                Optional::empty,
+                                () -> CompletableFuture.completedFuture(null),
+                                state -> state)),
+                new ShardBackups(backing, coordinated, partitions -> CompletableFuture.completedFuture(Map.of())),
+                BACKUP_INTERVAL_MS);
+        backups.start();
+        service = new BackupServiceApi(
+                process.brokerId(), broker.ledParts(coordinated), Optional.of(backups.points()), peers);
         RestoreContext context = new RestoreContext(
                 session::image,
                 session::submit,
@@ -77,23 +93,8 @@ final class BrokerRestores {
         loop.scheduleEvery(LOOK_MS, () -> clusters.continueIfAbandoned(process.brokerId()));
     }
 
-    /** Stands in for a broker's question to the leaders, which blocks. A leader that is slow to answer is left out. */
-    private CompletableFuture<Map<PartitionId, Long>> highWatermarks(Set<PartitionId> partitions) {
-        Map<PartitionId, Long> ends = new TreeMap<>();
-        for (PartitionId partition : new TreeSet<>(partitions)) {
-            Optional<PartitionImage> known = session.image().partition(partition);
-            known.map(image -> cluster.sim().process(image.leader())).ifPresent(leader -> {
-                int epoch = known.orElseThrow().leaderEpoch();
-                var unused = cluster.broker(leader).end(partition, epoch).thenAccept(finding -> {
-                    if (finding instanceof OffsetFinding.Found found) {
-                        ends.put(partition, found.offset());
-                    }
-                });
-            });
-        }
-        CompletableFuture<Map<PartitionId, Long>> answered = new CompletableFuture<>();
-        cluster.after(ANSWERS_WITHIN_MS, () -> process.serve(() -> answered.complete(new TreeMap<>(ends))));
-        return answered;
+    BindableService service() {
+        return service;
     }
 
     CompletableFuture<RestoreTopicResponse> restoreTopic(String name, TopicId id, String newName) {

@@ -6,6 +6,7 @@ import io.lograft.broker.api.queue.CommittedRedrives;
 import io.lograft.broker.api.queue.QueueFacts;
 import io.lograft.broker.api.queue.QueueRedrives;
 import io.lograft.broker.api.queue.QueueServiceApi;
+import io.lograft.broker.app.CoordinatedOffsets;
 import io.lograft.broker.app.member.ClusterMember;
 import io.lograft.broker.app.member.ImageFacts;
 import io.lograft.broker.budget.GroupBudget;
@@ -30,6 +31,7 @@ import io.lograft.broker.queue.service.DeadLetterGuard;
 import io.lograft.broker.queue.service.DeadLetterTopics;
 import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.queue.service.ShareGroups;
+import io.lograft.broker.remote.backup.LedParts;
 import io.lograft.broker.remote.read.RemoteReads;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
@@ -87,6 +89,7 @@ final class CombinedBroker {
     private final Map<InternalTopic, CoordinatorTopic> internalTopics = new EnumMap<>(InternalTopic.class);
     private final StoreCalls store;
     private final EventLoop remoteLoop;
+    private final RemoteLogs uploads;
     private final ProduceIntake.Environment intakes;
     private final LeaderOffsets offsets;
     private final PartitionReader reader;
@@ -109,7 +112,8 @@ final class CombinedBroker {
         store = run.bucket().callsOf(process);
         remoteLoop = process.threads().loop("remote", member.clocks());
         loops = process.threads().loops("coordinator", 1, member.clocks());
-        RemoteReads remote = startRemoteStorage();
+        uploads = startUploads();
+        RemoteReads remote = new RemoteReads(store, CACHE_BYTES, BytePace.unlimited(), remoteLoop);
         intakes = new ProduceIntake.Environment(member.registry(), facts, loops);
         offsets = new LeaderOffsets(member.registry(), facts, barrier, partition -> process::serve, remote.times());
         reader = new PartitionReader(member.registry(), facts, new ReadJudge(facts, barrier), offsets, remote);
@@ -124,7 +128,7 @@ final class CombinedBroker {
         run.mistake().watchReplicas(run.world(), process);
     }
 
-    private RemoteReads startRemoteStorage() {
+    private RemoteLogs startUploads() {
         RemoteContext context = new RemoteContext(
                 () -> new BrokerRef(process.brokerId(), session.brokerEpoch()),
                 session::image,
@@ -134,8 +138,13 @@ final class CombinedBroker {
                 remoteLoop,
                 process.threads().workers("upload-read", Uploads.RUNNING_MAX),
                 run.world()::nextLong);
-        new RemoteLogs(context, run.remoteSettings(), partition -> Interceptor.none()).start();
-        return new RemoteReads(store, CACHE_BYTES, BytePace.unlimited(), remoteLoop);
+        RemoteLogs logs = new RemoteLogs(context, run.remoteSettings(), partition -> Interceptor.none());
+        logs.start();
+        return logs;
+    }
+
+    LedParts ledParts(CoordinatedOffsets coordinated) {
+        return new LedParts(session::image, coordinated, offsets, member.registry(), uploads);
     }
 
     private GroupCoordinators groupCoordinators() {
@@ -223,6 +232,7 @@ final class CombinedBroker {
         return List.of(
                 transactionCoordinators.peerService(),
                 queues.peerService(),
+                restores.service(),
                 new GroupServiceApi(groupCoordinators, groups, state, facts),
                 new QueueServiceApi(
                         shareGroups(),

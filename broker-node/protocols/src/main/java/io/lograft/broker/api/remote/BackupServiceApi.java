@@ -1,0 +1,103 @@
+package io.lograft.broker.api.remote;
+
+import io.grpc.stub.StreamObserver;
+import io.lograft.broker.remote.backup.LedParts;
+import io.lograft.broker.remote.backup.RestorePoints;
+import io.lograft.broker.remote.backup.RestorePoints.PointOutcome;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.point.PointDraft;
+import io.lograft.broker.remote.point.PointObstacle;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.broker.transport.Responder;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.proto.v1.BackupServiceGrpc;
+import io.lograft.proto.v1.ReadPointPartsRequest;
+import io.lograft.proto.v1.ReadPointPartsResponse;
+import io.lograft.proto.v1.TakeRestorePointRequest;
+import io.lograft.proto.v1.TakeRestorePointResponse;
+import io.lograft.wire.GrpcErrors;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves {@code cluster backup}, and the questions of the broker that takes restore points. Safe for use by several threads. */
+public final class BackupServiceApi extends BackupServiceGrpc.BackupServiceImplBase {
+    private static final long TIMEOUT_MS_MAX = 3_600_000;
+
+    private final BrokerId self;
+    private final LedParts parts;
+    private final Optional<RestorePoints> points;
+    private final PeerCalls peers;
+
+    /** {@code points} is empty if this broker has no store. */
+    public BackupServiceApi(BrokerId self, LedParts parts, Optional<RestorePoints> points, PeerCalls peers) {
+        this.self = self;
+        this.parts = parts;
+        this.points = points;
+        this.peers = peers;
+    }
+
+    @Override
+    public void readPointParts(ReadPointPartsRequest request, StreamObserver<ReadPointPartsResponse> client) {
+        Responder.serve(
+                client, () -> parts.answer(PointPeers.questions(request)).thenApply(PointPeers::response));
+    }
+
+    @Override
+    public void takeRestorePoint(TakeRestorePointRequest request, StreamObserver<TakeRestorePointResponse> client) {
+        Responder.serve(client, () -> take(request));
+    }
+
+    private CompletableFuture<TakeRestorePointResponse> take(TakeRestorePointRequest request) {
+        long timeoutMs = request.getTimeoutMs();
+        if (timeoutMs <= 0 || timeoutMs > TIMEOUT_MS_MAX) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST, "the timeout must be from 1 ms to an hour, not " + timeoutMs + " ms");
+        }
+        ClusterImage image = parts.image().get();
+        BrokerId writer = image.brokers().keySet().stream()
+                .filter(image::isFirstLive)
+                .findFirst()
+                .orElseThrow(() -> GrpcErrors.exception(ErrorCode.UNAVAILABLE, "no broker is live"));
+        if (!RestorePoints.areTakenIn(image)) {
+            throw GrpcErrors.exception(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "restore points need metadata version " + MetadataVersion.BROKER_HEALTH + ", and this cluster has "
+                            + image.metadataVersion() + "; run: lograft metadata upgrade");
+        }
+        if (!writer.equals(self) && !request.getIsForwarded()) {
+            return peers.ask(
+                    writer,
+                    BackupServiceGrpc.getTakeRestorePointMethod(),
+                    request.toBuilder().setIsForwarded(true).build(),
+                    timeoutMs + PeerCalls.ANSWER_MS_MAX);
+        }
+        return points.orElseThrow(() -> GrpcErrors.exception(
+                        ErrorCode.INVALID_CONFIG,
+                        "broker " + self + " has no remote.storage.url, so there is nowhere to back up to"))
+                .takeNow(timeoutMs)
+                .thenApply(this::response);
+    }
+
+    private TakeRestorePointResponse response(PointOutcome outcome) {
+        TakeRestorePointResponse.Builder response = TakeRestorePointResponse.newBuilder();
+        switch (outcome) {
+            case PointOutcome.Declined(ErrorCode code, String message) -> throw GrpcErrors.exception(code, message);
+            case PointOutcome.Late(PointObstacle obstacle) -> response.setObstacle(obstacle.text());
+            case PointOutcome.Saved(RestorePoint point, long timeMs) ->
+                response.setTimeMs(timeMs)
+                        .setGroupCount(SavedOffset.byGroup(point.groups()).size())
+                        .setQueueCount(SavedOffset.byGroup(point.queues()).size())
+                        .addAllTopicsWithoutUploads(parts.image().get().topics().stream()
+                                .filter(topic -> !topic.internal() && !PointDraft.uploads(topic))
+                                .map(TopicImage::name)
+                                .sorted()
+                                .toList());
+        }
+        return response.build();
+    }
+}

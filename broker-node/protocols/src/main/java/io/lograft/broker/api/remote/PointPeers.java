@@ -1,0 +1,94 @@
+package io.lograft.broker.api.remote;
+
+import com.google.protobuf.ByteString;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.point.PointDraft.PartAnswer;
+import io.lograft.broker.remote.point.PointDraft.PartQuestion;
+import io.lograft.broker.transport.Destination;
+import io.lograft.broker.transport.PeerCalls;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.BackupServiceGrpc;
+import io.lograft.proto.v1.PointPart;
+import io.lograft.proto.v1.ReadPointPartsRequest;
+import io.lograft.proto.v1.ReadPointPartsResponse;
+import io.lograft.wire.GrpcErrors;
+import io.lograft.wire.WireBytes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Carries the questions of a restore point to the leaders, and their answers back. Safe for use by several threads. */
+public record PointPeers(PeerCalls peers) {
+    private static final long ANSWER_MS_MAX = 10_000;
+
+    public CompletableFuture<List<PartAnswer>> ask(BrokerId leader, List<PartQuestion> questions) {
+        ReadPointPartsRequest.Builder request = ReadPointPartsRequest.newBuilder();
+        questions.forEach(asked -> request.addQueriesBuilder()
+                .setTopicId(WireBytes.topicId(asked.partition().topic()))
+                .setPartition(asked.partition().partition())
+                .setLeaderEpoch(asked.leaderEpoch())
+                .setUploadBelow(asked.uploadBelow()));
+        return peers.askAsBroker(
+                        new Destination.Found(leader),
+                        BackupServiceGrpc.getReadPointPartsMethod(),
+                        request.build(),
+                        ANSWER_MS_MAX)
+                .thenApply(response ->
+                        response.getPartsList().stream().map(PointPeers::answer).toList());
+    }
+
+    static List<PartQuestion> questions(ReadPointPartsRequest request) {
+        return request.getQueriesList().stream()
+                .map(query -> new PartQuestion(
+                        partition(query.getTopicId(), query.getPartition()),
+                        query.getLeaderEpoch(),
+                        query.getUploadBelow()))
+                .toList();
+    }
+
+    static ReadPointPartsResponse response(List<PartAnswer> answers) {
+        ReadPointPartsResponse.Builder response = ReadPointPartsResponse.newBuilder();
+        for (PartAnswer answer : answers) {
+            PointPart.Builder part = response.addPartsBuilder()
+                    .setTopicId(WireBytes.topicId(answer.partition().topic()))
+                    .setPartition(answer.partition().partition())
+                    .setStartOffset(answer.startOffset())
+                    .setStableOffset(answer.stableOffset())
+                    .setHighWatermark(answer.highWatermark());
+            answer.positions()
+                    .forEach(saved -> part.addPositionsBuilder()
+                            .setGroup(saved.group())
+                            .setTopicId(WireBytes.topicId(saved.partition().topic()))
+                            .setPartition(saved.partition().partition())
+                            .setOffset(saved.offset())
+                            .setMetadata(saved.metadata()));
+        }
+        return response.build();
+    }
+
+    private static PartAnswer answer(PointPart part) {
+        List<SavedOffset> positions = part.getPositionsList().stream()
+                .map(one -> new SavedOffset(
+                        one.getGroup(),
+                        partition(one.getTopicId(), one.getPartition()),
+                        one.getOffset(),
+                        one.getMetadata()))
+                .toList();
+        return new PartAnswer(
+                partition(part.getTopicId(), part.getPartition()),
+                positions,
+                part.getStartOffset(),
+                part.getStableOffset(),
+                part.getHighWatermark());
+    }
+
+    private static PartitionId partition(ByteString topicId, int partition) {
+        if (topicId.size() != TopicId.SIZE_BYTES || partition < 0) {
+            throw GrpcErrors.exception(
+                    ErrorCode.INVALID_REQUEST, "a partition has a topic id of 16 bytes, and a number from 0 on");
+        }
+        return new PartitionId(WireBytes.topicId(topicId), partition);
+    }
+}

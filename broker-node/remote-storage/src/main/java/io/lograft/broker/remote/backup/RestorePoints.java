@@ -1,0 +1,288 @@
+package io.lograft.broker.remote.backup;
+
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.point.PointDraft;
+import io.lograft.broker.remote.point.PointDraft.PartAnswer;
+import io.lograft.broker.remote.point.PointDraft.PartQuestion;
+import io.lograft.broker.remote.point.PointObstacle;
+import io.lograft.metadata.command.MetadataRecord.OriginRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.model.BrokerId;
+import io.lograft.model.ErrorCode;
+import io.lograft.model.InternalTopic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the cluster's restore points while this is the first live broker, by carrying out one {@link PointDraft} after
+ * the other. Owned by: the context's loop, but for the public methods, which any thread may call.
+ */
+public final class RestorePoints {
+    private static final Logger LOG = LoggerFactory.getLogger(RestorePoints.class);
+    private static final long LOOK_MS = 500;
+    private static final long SLOW_MS = 2_000;
+    private static final int KEPT = 3;
+    private static final int CALLERS_MAX = 32;
+
+    /**
+     * What it uses of the cluster. Each future completes in the end, and a failure is retried.
+     *
+     * @param barrier completes once this broker's image has every change that was committed before the call
+     */
+    public record PointSources(
+            Supplier<CompletableFuture<?>> barrier,
+            BiFunction<BrokerId, List<PartQuestion>, CompletableFuture<List<PartAnswer>>> leaders,
+            BackupPart schemas) {}
+
+    /** The answer to {@link #takeNow}. */
+    public sealed interface PointOutcome {
+        /** The store has all that was acknowledged before {@code timeMs}. */
+        record Saved(RestorePoint point, long timeMs) implements PointOutcome {}
+
+        record Late(PointObstacle obstacle) implements PointOutcome {}
+
+        /** The caller may ask again. */
+        record Declined(ErrorCode code, String message) implements PointOutcome {}
+    }
+
+    /**
+     * For operators. All is 0 or empty while another broker is in charge.
+     *
+     * @param timeMs of the newest point
+     * @param delayMs for how long the next one has been under way
+     */
+    public record PointStatus(long timeMs, long delayMs, Optional<PointObstacle> obstacle) {
+        static final PointStatus NONE = new PointStatus(0, 0, Optional.empty());
+
+        /** 0 unless the point waits for this now. */
+        public long delayMsBy(PointObstacle.Cause cause) {
+            return obstacle.filter(present -> present.cause() == cause).isPresent() ? delayMs : 0;
+        }
+    }
+
+    /** {@code number} is that of the first attempt that begins after the call. */
+    private record Waiter(long number, long deadlineMs, CompletableFuture<PointOutcome> outcome) {}
+
+    private final BackupContext context;
+    private final PointSources sources;
+    private final MetadataSeries metadata;
+    private final long intervalMs;
+    private final List<Waiter> callers = new ArrayList<>();
+
+    /** Null while another broker is in charge. */
+    private BackupSeries series;
+    /** Null between two attempts. */
+    private Attempt running;
+    /** Null until this series has saved a point. */
+    private Attempt saved;
+
+    private long attemptCount;
+    /** The number of the last attempt that a caller has asked for. */
+    private long wantedNumber;
+
+    private Optional<OriginRecord> origin = Optional.empty();
+    private long dueMs;
+    private volatile PointStatus status = PointStatus.NONE;
+
+    RestorePoints(BackupContext context, PointSources sources, MetadataSeries metadata, long intervalMs) {
+        this.context = context;
+        this.sources = sources;
+        this.metadata = metadata;
+        this.intervalMs = intervalMs;
+    }
+
+    void start() {
+        context.loop().scheduleEvery(LOOK_MS, this::look);
+    }
+
+    /** Older brokers cannot take part in a restore point. */
+    public static boolean areTakenIn(ClusterImage image) {
+        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH;
+    }
+
+    public PointStatus status() {
+        return status;
+    }
+
+    /** Waits for a point that begins after this call. Never fails. */
+    public CompletableFuture<PointOutcome> takeNow(long timeoutMs) {
+        CompletableFuture<PointOutcome> caller = new CompletableFuture<>();
+        context.loop().execute(() -> {
+            if (callers.size() >= CALLERS_MAX) {
+                caller.complete(
+                        new PointOutcome.Declined(ErrorCode.BUSY, CALLERS_MAX + " calls wait for a restore point"));
+                return;
+            }
+            wantedNumber = attemptCount + 1;
+            callers.add(new Waiter(wantedNumber, nowMs() + timeoutMs, caller));
+            look();
+        });
+        return caller;
+    }
+
+    private void look() {
+        ClusterImage image = context.image().get();
+        if (!areTakenIn(image) || !image.isFirstLive(context.self())) {
+            resign();
+            return;
+        }
+        if (series == null) {
+            series = new BackupSeries(context, BackupKeys.POINTS.prefix(image.clusterId()), KEPT);
+            series.recall();
+            dueMs = nowMs();
+        }
+        // Positions from before the end of a restore say nothing about the restored cluster.
+        boolean isOutdated = !origin.equals(image.remote().origin());
+        if (isOutdated) {
+            origin = image.remote().origin();
+            saved = null;
+        }
+        if (isOutdated || (running == null && (nowMs() >= dueMs || wantedNumber > attemptCount))) {
+            if (wantedNumber > attemptCount) {
+                // An operator's point replaces whatever backup the store may have lost.
+                series.forget();
+                metadata.forget();
+                sources.schemas().forget();
+            }
+            running = new Attempt();
+            dueMs = nowMs() + intervalMs;
+        }
+        if (running != null) {
+            answer(caller -> nowMs() >= caller.deadlineMs(), new PointOutcome.Late(running.obstacle));
+            running.proceed();
+        }
+        publish();
+    }
+
+    private void resign() {
+        series = null;
+        running = null;
+        saved = null;
+        status = PointStatus.NONE;
+        answer(
+                caller -> true,
+                new PointOutcome.Declined(
+                        ErrorCode.UNAVAILABLE, "broker " + context.self() + " is not in charge of the backups now"));
+    }
+
+    private void publish() {
+        status = new PointStatus(
+                saved == null || series.savedMs() == 0 ? series.savedMs() : saved.wallMs,
+                running == null ? 0 : nowMs() - running.begunMs,
+                Optional.ofNullable(running).map(attempt -> attempt.obstacle));
+    }
+
+    private void answer(Predicate<Waiter> isMeant, PointOutcome outcome) {
+        List<Waiter> meant = callers.stream().filter(isMeant).toList();
+        callers.removeAll(meant);
+        meant.forEach(caller -> caller.outcome().complete(outcome));
+    }
+
+    private long nowMs() {
+        return context.loop().clock().nowMs();
+    }
+
+    /** The work on one draft. It waits for one thing at a time. After a failure, the next look continues it. */
+    private final class Attempt {
+        private final PointDraft draft = new PointDraft();
+        private final long number = ++attemptCount;
+        private final long begunMs = nowMs();
+        private final long wallMs = context.loop().clock().wallMs();
+        /** The first confirmed index. A deposed writer's late point has a lower one than its successor's. */
+        private long order = Long.MAX_VALUE;
+
+        private PointObstacle obstacle = PointObstacle.CONTROLLER;
+        private boolean isWaiting;
+        private boolean asksForUploads = saved == null || number == wantedNumber;
+
+        void proceed() {
+            if (context.image().get().remote().isBeingRestored()) {
+                obstacle = PointObstacle.RESTORE;
+            } else if (!isWaiting) {
+                await(
+                        sources.barrier().get(),
+                        PointObstacle.CONTROLLER,
+                        () -> advance(context.image().get()));
+            }
+        }
+
+        private void advance(ClusterImage image) {
+            order = Math.min(order, image.index());
+            PointDraft.Step step = draft.advance(image);
+            if (step == PointDraft.Step.UPLOADS && !asksForUploads) {
+                asksForUploads = draft.isWorthUploads(saved.draft.finish(), begunMs + intervalMs - saved.begunMs);
+            }
+            if (step == PointDraft.Step.COMPLETE) {
+                save(image);
+            } else if (step == PointDraft.Step.UPLOADS && !asksForUploads) {
+                running = null;
+            } else {
+                ask();
+            }
+        }
+
+        private void ask() {
+            obstacle = draft.obstacle().orElseThrow();
+            CompletableFuture<?>[] answers = draft.questions().entrySet().stream()
+                    .map(asked -> sources.leaders()
+                            .apply(asked.getKey(), asked.getValue())
+                            .thenAcceptAsync(parts -> parts.forEach(draft::take), context.loop()))
+                    .toArray(CompletableFuture[]::new);
+            await(CompletableFuture.allOf(answers), obstacle, () -> {
+                if (draft.obstacle().isEmpty()) {
+                    proceed();
+                }
+            });
+        }
+
+        /** The point comes last, so that the store has its topics, and the schemas of its records. */
+        private void save(ClusterImage image) {
+            if (image.topic(InternalTopic.SCHEMAS.topicName()).isPresent()) {
+                await(sources.schemas().save(), PointObstacle.SCHEMAS, this::saveMetadata);
+            } else {
+                saveMetadata();
+            }
+        }
+
+        private void saveMetadata() {
+            await(metadata.save(), PointObstacle.STORE, this::savePoint);
+        }
+
+        private void savePoint() {
+            RestorePoint point = draft.finish();
+            // An unused cluster writes nothing.
+            List<?> content = metadata.savedMs() == 0 ? List.of() : List.of(point);
+            await(series.save(content, order, wallMs, timeMs -> point.encode()), PointObstacle.STORE, () -> {
+                saved = this;
+                running = null;
+                publish();
+                answer(caller -> caller.number() <= number, new PointOutcome.Saved(point, wallMs));
+            });
+        }
+
+        /** {@code cause} is shown only if the work fails or is slow, so that the shown cause of a long wait is steady. */
+        private void await(CompletableFuture<?> work, PointObstacle cause, Runnable then) {
+            isWaiting = true;
+            context.loop().schedule(SLOW_MS, () -> obstacle = work.isDone() ? obstacle : cause);
+            var unused = work.whenComplete((done, failure) -> context.loop().execute(() -> {
+                isWaiting = false;
+                if (failure != null) {
+                    obstacle = cause;
+                    LOG.debug("the restore point waits, because {}: {}", cause.text(), failure.toString());
+                } else if (equals(running)
+                        && origin.equals(context.image().get().remote().origin())) {
+                    then.run();
+                }
+            }));
+        }
+    }
+}

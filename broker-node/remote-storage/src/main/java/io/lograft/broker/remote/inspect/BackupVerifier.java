@@ -1,0 +1,51 @@
+package io.lograft.broker.remote.inspect;
+
+import io.lograft.broker.remote.backup.MetadataSeries;
+import io.lograft.broker.remote.backup.RestorePoints;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.NewestBackup;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SchemasBackup;
+import io.lograft.broker.remote.legacy.OffsetsBackup;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.proto.v1.StorageProblem;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads the backups that a cluster's restore would take: the newest of each directory. Blocks; for one thread. */
+record BackupVerifier(VerificationStep step, ClusterImage image) {
+    void run() throws StoreException {
+        boolean hasMetadata = check(BackupKeys.METADATA, MetadataSeries::decode);
+        check(BackupKeys.SCHEMAS, SchemasBackup::decode);
+        boolean hasPoint = RestorePoints.areTakenIn(image) && check(BackupKeys.POINTS, RestorePoint::decode);
+        if (!hasPoint) {
+            check(BackupKeys.GROUPS, OffsetsBackup::decode);
+            check(BackupKeys.QUEUES, OffsetsBackup::decode);
+        } else if (!hasMetadata && !check(BackupKeys.METADATA, MetadataSeries::decode)) {
+            // A new cluster may have no backup yet, but it writes its metadata before its first restore point.
+            String directory = BackupKeys.METADATA.prefix(image.clusterId());
+            found(directory, directory + " has no backup of the metadata");
+        }
+    }
+
+    /** False if the store has no backup of this kind. */
+    private boolean check(BackupKeys kind, NewestBackup.Format<?> format) throws StoreException {
+        Map<String, List<BackupKeys.Version>> directories =
+                BackupKeys.versions(Awaited.answer(step.store().listAll(kind.prefix(image.clusterId())))).stream()
+                        .collect(Collectors.groupingBy(
+                                BackupKeys.Version::directory, TreeMap::new, Collectors.toList()));
+        for (List<BackupKeys.Version> versions : directories.values()) {
+            NewestBackup<?> newest = Awaited.answer(NewestBackup.among(step.store(), versions, format));
+            newest.notes().forEach(damage -> found(versions.getLast().directory(), damage));
+            newest.content().ifPresent(intact -> step.verifiedBackup());
+        }
+        return !directories.isEmpty();
+    }
+
+    private void found(String key, String message) {
+        step.found(StorageProblem.newBuilder().setKey(key).setMessage(message).build());
+    }
+}

@@ -1,0 +1,222 @@
+package io.lograft.broker.remote.point;
+
+import io.lograft.broker.invariant.Check;
+import io.lograft.broker.log.config.TierConfig;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.point.PointObstacle.Cause;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.Amount;
+import io.lograft.model.BrokerId;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * One restore point on its way. A client commits a position only after its output is acknowledged, so that output lies
+ * below the high watermarks that are read after the position. Once those are uploaded, no position skips input. Pure.
+ *
+ * <p>An answer never becomes wrong by its age. So a step asks again only for what is missing, and nothing is stored: if the
+ * broker dies, the former point still holds, and another broker begins a new one.
+ */
+public final class PointDraft {
+    /** Each begins when the one before has all its answers. */
+    public enum Step {
+        NEW,
+        /** The offsets of groups, and the positions of redrives. */
+        POSITIONS,
+        /** A redrive's output is the records that it has opened, so the starts of the queues come after its position. */
+        STARTS,
+        ENDS,
+        UPLOADS,
+        COMPLETE
+    }
+
+    /** To a partition's leader, who is to upload the records below {@code uploadBelow}. */
+    public record PartQuestion(PartitionId partition, int leaderEpoch, long uploadBelow) {}
+
+    /** A coordinator's partition has only positions, and any other only the three offsets. */
+    public record PartAnswer(
+            PartitionId partition,
+            List<SavedOffset> positions,
+            long startOffset,
+            long stableOffset,
+            long highWatermark) {}
+
+    private static final Comparator<SavedOffset> ORDER = Comparator.comparing(SavedOffset::group)
+            .thenComparing(SavedOffset::partition)
+            .thenComparing(SavedOffset::isStart);
+
+    /** A queue may have two starts in a recreated topic, of which the lower is safe. */
+    private final SortedMap<SavedOffset, SavedOffset> queues = new TreeMap<>(ORDER);
+
+    private final SortedSet<SavedOffset> groups = new TreeSet<>(ORDER);
+    private final SortedMap<PartitionId, Long> ends = new TreeMap<>();
+    /** The partitions that the step waits for. */
+    private final SortedMap<PartitionId, Cause> open = new TreeMap<>();
+
+    private Step step = Step.NEW;
+    private ClusterImage image = ClusterImage.empty();
+
+    /** {@code confirmed} has every change from before the last answers, so no new topic or leader is overlooked. */
+    public Step advance(ClusterImage confirmed) {
+        image = confirmed;
+        open.keySet().removeIf(this::isSettled);
+        while (open.isEmpty() && step != Step.COMPLETE) {
+            step = next();
+            open.keySet().removeIf(this::isSettled);
+        }
+        return step;
+    }
+
+    private Step next() {
+        return switch (step) {
+            case NEW -> {
+                await(InternalTopic.OFFSETS);
+                await(InternalTopic.QUEUES);
+                yield Step.POSITIONS;
+            }
+            case POSITIONS -> {
+                await(InternalTopic.QUEUES);
+                yield Step.STARTS;
+            }
+            case STARTS -> {
+                image.topics().forEach(topic -> await(topic, Cause.LEADER));
+                yield Step.ENDS;
+            }
+            case ENDS -> {
+                ends.keySet().forEach(id -> open.put(id, Cause.UPLOAD));
+                yield Step.UPLOADS;
+            }
+            case UPLOADS, COMPLETE -> {
+                ends.entrySet().removeIf(end -> end.getValue() == 0 || !isUploaded(end.getKey()));
+                yield Step.COMPLETE;
+            }
+        };
+    }
+
+    private void await(InternalTopic coordinators) {
+        image.topic(coordinators.topicName()).ifPresent(topic -> await(topic, Cause.COORDINATOR));
+    }
+
+    private void await(TopicImage topic, Cause cause) {
+        topic.partitions().forEach(one -> open.put(new PartitionId(topic.id(), one.partition()), cause));
+    }
+
+    private boolean isSettled(PartitionId id) {
+        return switch (step) {
+            case ENDS -> !uploads(id);
+            case UPLOADS -> !uploads(id) || isUploaded(id);
+            case NEW, POSITIONS, STARTS, COMPLETE -> false;
+        };
+    }
+
+    private boolean uploads(PartitionId id) {
+        return image.topic(id.topic()).filter(PointDraft::uploads).isPresent();
+    }
+
+    /** True if a restore point has the topic's records. */
+    public static boolean uploads(TopicImage topic) {
+        return TierConfig.of(topic.configs()).mode() == TierConfig.Mode.COPY;
+    }
+
+    private boolean isUploaded(PartitionId id) {
+        return image.remote().log(id).extent().endOffset() >= ends.get(id);
+    }
+
+    /** By the brokers that are to answer them. */
+    public SortedMap<BrokerId, List<PartQuestion>> questions() {
+        SortedMap<BrokerId, List<PartQuestion>> questions = new TreeMap<>();
+        for (PartitionId id : open.keySet()) {
+            led(id).ifPresent(partition -> questions
+                    .computeIfAbsent(new BrokerId(partition.leader()), first -> new ArrayList<>())
+                    .add(new PartQuestion(id, partition.leaderEpoch(), ends.getOrDefault(id, 0L))));
+        }
+        return questions;
+    }
+
+    private Optional<PartitionImage> led(PartitionId id) {
+        return image.partition(id).filter(PartitionImage::hasLeader);
+    }
+
+    /** Takes an answer to the last questions. */
+    public void take(PartAnswer answer) {
+        PartitionId id = answer.partition();
+        open.remove(id);
+        if (step == Step.ENDS || step == Step.UPLOADS) {
+            // No upload can bring the records that an unclean election or retention has deleted meanwhile.
+            long end = Math.min(ends.getOrDefault(id, Long.MAX_VALUE), answer.highWatermark());
+            ends.put(id, end > answer.startOffset() ? end : 0);
+            if (step == Step.UPLOADS) {
+                open.put(id, answer.stableOffset() < end ? Cause.TRANSACTION : Cause.UPLOAD);
+            }
+        } else if (image.topic(id.topic())
+                .flatMap(TopicImage::internalTopic)
+                .equals(Optional.of(InternalTopic.OFFSETS))) {
+            groups.addAll(answer.positions());
+        } else {
+            answer.positions().stream()
+                    .filter(position -> position.isStart() == (step == Step.STARTS))
+                    .forEach(position -> queues.merge(position, position, (one, other) -> one.upTo(other.offset())));
+        }
+    }
+
+    /** Empty if it can advance. */
+    public Optional<PointObstacle> obstacle() {
+        SortedMap<Cause, List<String>> names = new TreeMap<>();
+        open.forEach((id, cause) -> names.computeIfAbsent(
+                        led(id).isEmpty() ? Cause.LEADER : cause, first -> new ArrayList<>())
+                .add(image.nameOf(id)));
+        return Optional.ofNullable(names.firstEntry()).map(first -> {
+            String trouble = switch (first.getKey()) {
+                case COORDINATOR -> "no coordinator answers for ";
+                case LEADER -> "no leader answers for ";
+                case TRANSACTION -> "a transaction is open in ";
+                default -> "records are not uploaded yet in ";
+            };
+            return new PointObstacle(first.getKey(), trouble + Amount.some(first.getValue()));
+        });
+    }
+
+    /**
+     * Whether the missing uploads are to be asked for, or the draft is to be dropped. A point costs a partition no more
+     * uploads than its interval does, unless that is longer than the default, or a new reader has no position yet.
+     *
+     * @param ageMs how old the former point would be at the next attempt
+     */
+    public boolean isWorthUploads(RestorePoint former, long ageMs) {
+        long intervalMs = open.keySet().stream()
+                .flatMap(id -> image.topic(id.topic()).stream())
+                .mapToLong(topic -> TierConfig.of(topic.configs()).uploadIntervalMs())
+                .max()
+                .orElse(0);
+        SortedSet<SavedOffset> known = new TreeSet<>(ORDER);
+        known.addAll(former.groups());
+        known.addAll(former.queues());
+        return ageMs >= Math.min(intervalMs, TierConfig.DEFAULTS.uploadIntervalMs())
+                || !known.containsAll(groups)
+                || !known.containsAll(queues.keySet());
+    }
+
+    public RestorePoint finish() {
+        Check.that(step == Step.COMPLETE, "a restore point is not complete");
+        return new RestorePoint(withinEnds(groups), withinEnds(queues.values()), ends);
+    }
+
+    /** After an unclean election, a position beyond the end would pass over the records that are uploaded next. */
+    private List<SavedOffset> withinEnds(Collection<SavedOffset> positions) {
+        return positions.stream()
+                .map(position -> position.upTo(ends.getOrDefault(position.partition(), Long.MAX_VALUE)))
+                .toList();
+    }
+}

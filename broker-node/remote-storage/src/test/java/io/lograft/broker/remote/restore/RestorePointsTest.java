@@ -1,0 +1,289 @@
+package io.lograft.broker.remote.restore;
+
+import static io.lograft.broker.remote.TieredBroker.ORDERS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.backup.BackupContext;
+import io.lograft.broker.remote.backup.Backups;
+import io.lograft.broker.remote.backup.LedParts;
+import io.lograft.broker.remote.backup.RestorePoints;
+import io.lograft.broker.remote.backup.RestorePoints.PointOutcome;
+import io.lograft.broker.remote.format.BackupKeys;
+import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SavedOffset;
+import io.lograft.broker.remote.inspect.BucketVerifier;
+import io.lograft.broker.remote.inspect.VerifiedMetadata;
+import io.lograft.broker.remote.legacy.ShardBackups;
+import io.lograft.broker.remote.point.PointDraft;
+import io.lograft.broker.remote.point.PointObstacle;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.RemoteExtent;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.model.FlushMode;
+import io.lograft.model.InternalTopic;
+import io.lograft.model.PartitionId;
+import io.lograft.model.TopicId;
+import io.lograft.proto.v1.VerifyStorageRequest;
+import io.lograft.proto.v1.VerifyStorageResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The real writer, leader and uploader, with the default intervals. The test stands in for the coordinators. */
+final class RestorePointsTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final String POINTS = BackupKeys.POINTS.prefix("cluster");
+
+    private final TieredBroker broker = new TieredBroker(Long.MAX_VALUE, 1 << 20, "remote.storage.enable=true");
+    private final Map<String, Long> committed = new TreeMap<>();
+    private Supplier<List<SavedOffset>> queue = List::of;
+    private CompletableFuture<Void> schemas = completedFuture(null);
+    private int coordinatorEpoch;
+    private RestorePoints points;
+
+    @BeforeEach
+    void start() {
+        for (InternalTopic topic : List.of(InternalTopic.OFFSETS, InternalTopic.QUEUES, InternalTopic.SCHEMAS)) {
+            broker.submit(new MetadataCommand.CreateTopic(
+                    new TopicId(8, broker.image().index()),
+                    topic.topicName(),
+                    1,
+                    1,
+                    new TreeMap<>(),
+                    new TopicDefaults(1, 1, 1, FlushMode.COMMIT),
+                    0,
+                    true,
+                    false));
+        }
+        BackupContext context = RestoreRig.backupContext(broker);
+        LedParts parts =
+                new LedParts(broker::image, this::shards, broker.offsets(), broker.registry(), broker.uploads());
+        Backups backups = new Backups(
+                context,
+                new RestorePoints.PointSources(
+                        () -> completedFuture(null),
+                        (leader, asked) -> parts.answer(asked),
+                        RestoreRig.schemas(context, () -> schemas)),
+                new ShardBackups(context, this::shards, partitions -> completedFuture(Map.of())),
+                MINUTE_MS);
+        backups.start();
+        points = backups.points();
+        work(2);
+        broker.pass(5_000);
+    }
+
+    private CompletableFuture<List<Backups.ShardOffsets>> shards() {
+        List<SavedOffset> groups = committed.entrySet().stream()
+                .map(group -> new SavedOffset(group.getKey(), ORDERS, group.getValue(), ""))
+                .toList();
+        return completedFuture(List.of(
+                new Backups.ShardOffsets(BackupKeys.GROUPS, 0, coordinatorEpoch, groups),
+                new Backups.ShardOffsets(BackupKeys.QUEUES, 0, 0, queue.get())));
+    }
+
+    private void work(int count) {
+        broker.write(count);
+        committed.put("stage", broker.log().logEndOffset());
+    }
+
+    private ClusterBackup backup() {
+        return ClusterBackup.read(RestoreRig.bucket(broker), "cluster").join();
+    }
+
+    private RestorePoint newest() {
+        return backup().point().content().orElseThrow();
+    }
+
+    private long savedOffset() {
+        return newest().groups().getLast().offset();
+    }
+
+    private PointOutcome takeNow() {
+        return broker.await(points.takeNow(30_000));
+    }
+
+    private void assertWaitsFor(PointObstacle.Cause cause, String text) {
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(new PointObstacle(cause, text)));
+        assertThat(points.status().delayMsBy(cause)).isGreaterThan(20_000);
+    }
+
+    @Test
+    void aPointIsNeverAheadOfTheUploadsOrOlderThanTheirIntervalAndCostsFewOfThem() {
+        for (int minute = 0; minute < 45; minute++) {
+            work(1);
+            broker.pass(MINUTE_MS);
+            assertThat(savedOffset())
+                    .isLessThanOrEqualTo(broker.pointer().extent().endOffset());
+            assertThat(broker.wallMs() - backup().offsetsMs()).isLessThanOrEqualTo(15 * MINUTE_MS);
+        }
+
+        assertThat(broker.objects()).hasSize(4);
+        assertThat(RestoreRig.keys(broker, POINTS, "")).hasSize(3);
+        assertThat(RestoreRig.keys(broker, BackupKeys.GROUPS.prefix("cluster"), ""))
+                .isEmpty();
+    }
+
+    @Test
+    void anIdleClusterWritesNothingAndItsPointDoesNotAge() {
+        broker.store.calls.clear();
+        broker.pass(5 * MINUTE_MS);
+
+        assertThat(broker.store.calls).noneMatch(call -> call.contains(POINTS));
+        assertThat(broker.wallMs() - points.status().timeMs()).isLessThan(MINUTE_MS);
+    }
+
+    @Test
+    void aNewGroupDoesNotWaitForTheUploadInterval() {
+        work(1);
+        committed.put("audit", 1L);
+        broker.pass(MINUTE_MS);
+
+        assertThat(newest().groups()).extracting(SavedOffset::offset).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void anOperatorsPointHasAllThatCameBeforeTheCallEvenIfAnotherWasUnderWay() {
+        broker.store.refuses = call -> call.startsWith("put");
+        work(1);
+        assertWaitsFor(PointObstacle.Cause.UPLOAD, "records are not uploaded yet in orders-0");
+        assertThat(savedOffset()).isEqualTo(2);
+
+        work(1);
+        broker.alter("retention.bytes=77777");
+        broker.store.refuses = call -> false;
+
+        assertThat(takeNow()).isInstanceOf(PointOutcome.Saved.class);
+        assertThat(savedOffset()).isEqualTo(4);
+        assertThat(broker.pointer().extent().endOffset()).isEqualTo(4);
+        assertThat(backup().image().topic("orders").orElseThrow().configs()).containsEntry("retention.bytes", "77777");
+        assertThat(points.status().obstacle()).isEmpty();
+    }
+
+    @Test
+    void thePointComesAfterItsSchemasAndItsMetadata() {
+        work(1);
+        schemas = CompletableFuture.failedFuture(new IllegalStateException("the registry has no leader"));
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(PointObstacle.SCHEMAS));
+
+        schemas = completedFuture(null);
+        broker.alter("retention.bytes=77777");
+        broker.store.refuses = call -> call.startsWith("put") && call.contains("/metadata/");
+
+        assertThat(takeNow()).isEqualTo(new PointOutcome.Late(PointObstacle.STORE));
+        assertThat(savedOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aDeposedCoordinatorIsNotBelieved() {
+        coordinatorEpoch = -1;
+
+        assertWaitsFor(PointObstacle.Cause.COORDINATOR, "no coordinator answers for __consumer_offsets-0");
+    }
+
+    @Test
+    void aPartitionWithoutALeaderIsNamed() {
+        broker.dropDisk();
+
+        assertWaitsFor(PointObstacle.Cause.LEADER, "no leader answers for orders-0");
+    }
+
+    @Test
+    void aTopicWithoutUploadsHoldsNoPointUp() {
+        broker.alter("remote.log.copy.disable=true");
+        work(1);
+
+        assertThat(takeNow()).isInstanceOf(PointOutcome.Saved.class);
+        assertThat(newest().ends()).isEmpty();
+    }
+
+    @Test
+    void aQueuesStartIsReadAfterThePositionOfItsRedrives() {
+        AtomicLong readCount = new AtomicLong();
+        queue = () -> List.of(
+                SavedOffset.ofQueue("jobs", ORDERS, readCount.incrementAndGet(), OptionalInt.of(0)),
+                SavedOffset.ofQueue("jobs", ORDERS, readCount.get(), OptionalInt.empty()));
+
+        takeNow();
+
+        assertThat(newest().queues()).extracting(SavedOffset::isStart).containsExactly(false, true);
+        assertThat(newest().queues()).extracting(SavedOffset::offset).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void anOpenTransactionIsNamedAndRecordsThatAreLostMeanwhileAreNotWaitedFor() {
+        PointDraft draft = new PointDraft();
+        for (int turn = 0; turn < 4; turn++) {
+            draft.advance(broker.image());
+            draft.questions()
+                    .get(RestoreRig.SELF)
+                    .forEach(asked -> draft.take(new PointDraft.PartAnswer(asked.partition(), List.of(), 0, 2, 9)));
+        }
+        assertThat(draft.obstacle())
+                .contains(new PointObstacle(PointObstacle.Cause.TRANSACTION, "a transaction is open in orders-0"));
+
+        draft.take(new PointDraft.PartAnswer(ORDERS, List.of(), 0, 2, 2));
+
+        assertThat(draft.advance(broker.image())).isEqualTo(PointDraft.Step.COMPLETE);
+    }
+
+    @Test
+    void aRestoreRaisesExpiredOffsetsAndReadsNewPartitionsWhole() {
+        OffsetPlan plan = planWith(5, 9);
+
+        assertThat(plan.groups().get("stage")).extracting(SavedOffset::offset).containsExactly(5L, 5L);
+        assertThat(plan.atRisk()).isEmpty();
+    }
+
+    @Test
+    void aRestoreNamesTheGroupsIfTheBucketHasLostRecordsOfThePoint() {
+        assertThat(planWith(0, 1).atRisk()).singleElement().asString().contains("stage", "orders");
+    }
+
+    private OffsetPlan planWith(long startOffset, long endOffset) {
+        RemoteExtent extent = new RemoteExtent(false, startOffset, endOffset, 1, 1, 1, List.of());
+        return new OffsetPlan(
+                backup(),
+                new RestorePlan(backup().image(), List.of(), broker.wallMs()).topics(),
+                new TreeMap<>(Map.of(ORDERS, extent, new PartitionId(ORDERS.topic(), 1), extent)));
+    }
+
+    @Test
+    void verifyingFindsADamagedPointAndAnOperatorsPointReplacesIt() throws StoreException {
+        assertThat(verify().getBackupCount()).isEqualTo(2);
+        String key = RestoreRig.keys(broker, POINTS, "").getLast();
+        broker.store.objects.get(key)[12]++;
+        assertThat(verify().getProblemsList()).singleElement().asString().contains(key, "damaged");
+
+        takeNow();
+
+        assertThat(verify().getProblemsList()).isEmpty();
+    }
+
+    @Test
+    void verifyingMissesTheMetadataAndAnOperatorsPointSavesThemAgain() throws StoreException {
+        broker.store.objects.keySet().removeIf(key -> key.contains("/metadata/"));
+        assertThat(verify().getProblemsList()).singleElement().asString().contains("no backup of the metadata");
+
+        takeNow();
+
+        assertThat(verify().getProblemsList()).isEmpty();
+    }
+
+    private VerifyStorageResponse verify() throws StoreException {
+        return new BucketVerifier(
+                        RestoreRig.bucket(broker).store(),
+                        new VerifiedMetadata(broker::image, () -> completedFuture(null)),
+                        broker::nowMs)
+                .verify(Optional.empty(), VerifyStorageRequest.getDefaultInstance());
+    }
+}
