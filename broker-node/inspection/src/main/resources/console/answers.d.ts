@@ -99,6 +99,7 @@ type Backups = {
   metadataSavedMs: number | null;
   offsetsSavedMs: number | null;
   behindMs: number;
+  obstacle: string | null;
 };
 type BalanceJson = {
   mode: string;

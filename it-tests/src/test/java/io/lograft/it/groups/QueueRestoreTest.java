@@ -2,8 +2,6 @@ package io.lograft.it.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.remote.legacy.OffsetsBackup;
-import io.lograft.broker.remote.store.StoreException;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
@@ -13,11 +11,7 @@ import io.lograft.it.fixtures.Operator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,8 +48,7 @@ class QueueRestoreTest {
                 "remote.storage.url=" + url(),
                 "remote.storage.backup.interval.ms=1000",
                 "offsets.topic.num.partitions=1",
-                // The position of redrives is restored only if it was saved together with the whole queue.
-                "share.coordinator.state.topic.num.partitions=1");
+                "share.coordinator.state.topic.num.partitions=3");
     }
 
     private String url() {
@@ -69,12 +62,7 @@ class QueueRestoreTest {
         assertThat(work(operator)).containsExactly("redriven");
         operator.runs("group delete mail.redrive");
         fail("dead");
-        awaitUpload("jobs", 2);
-        awaitUpload("dlq.mail", 2);
-        Eventually.holds(
-                Operator.WAIT,
-                "the queue is backed up, and the group is not",
-                () -> saved("queues").equals(List.of(1L, 2L)) && saved("groups").isEmpty());
+        assertThat(operator.runs("cluster backup")).contains("0 groups and 1 queue");
         first.kill(List.of(1));
 
         start(second, "second");
@@ -143,22 +131,5 @@ class QueueRestoreTest {
                                     .end()
                             == endOffset);
         }
-    }
-
-    /** The offsets in the newest backup of each shard, in ascending order. */
-    private List<Long> saved(String kind) throws IOException, StoreException {
-        Map<Path, Path> newest = new HashMap<>();
-        try (Stream<Path> files = Files.walk(directory.resolve("bucket"))) {
-            files.filter(file -> file.toString().matches(".*/backup/" + kind + "/.*\\.backup"))
-                    .sorted()
-                    .forEach(file -> newest.put(file.getParent(), file));
-        }
-        List<Long> offsets = new ArrayList<>();
-        for (Path file : newest.values()) {
-            OffsetsBackup.decode(kind, Files.readAllBytes(file))
-                    .offsets()
-                    .forEach(saved -> offsets.add(saved.offset()));
-        }
-        return offsets.stream().sorted().toList();
     }
 }

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  *   <li>from 0.3.0 on, {@code ReleasedMore.java}: the same for transactions, a queue with dead letters and a tiered topic,
  *       whose objects and backups are in {@code data/bucket}
  *   <li>from 0.4.0 on, {@code ReleasedSchemas.java}: the same for schemas, and for records that only the journal has
+ *   <li>of 0.4.0, {@code stages.tar.gz}: a bucket with stages, a queue and a deleted topic, made by {@code ReleasedStages.java}
  * </ul>
  */
 public record Release(Path directory) {

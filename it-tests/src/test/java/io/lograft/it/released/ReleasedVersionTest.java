@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,37 @@ class ReleasedVersionTest {
             checkTransactionsAndQueue(release, release.classPath());
             redriveDeadLetters();
         }
+    }
+
+    /** {@code ReleasedStages.java} says what the bucket has. */
+    @Test
+    void stagesAQueueAndADeletedTopicComeBackFromABucketWithoutARestorePoint() throws Exception {
+        Path home = Files.createDirectories(ClusterProcesses.home(directory, 1));
+        Commands.run("tar", "-xzf", Release.of("0.4.0").file("stages.tar.gz").toString(), "-C", home.toString());
+        broker.start(
+                directory,
+                "remote.storage.url=" + bucketUrl(),
+                "offsets.topic.num.partitions=1",
+                "share.coordinator.state.topic.num.partitions=1");
+        Operator operator = new Operator(broker);
+        operator.sees("cluster describe", "metadata version " + MetadataVersion.LATEST);
+
+        assertThat(operator.runs("cluster restore --execute --from", bucketUrl()))
+                .contains("group exact goes back by 10 offsets", "at risk: group plain")
+                .doesNotContain("at risk: group exact", "at risk: queue");
+
+        operator.sees("group describe exact", "orders +0 +10 ");
+        operator.sees("group describe plain", "orders +0 +20 ");
+        assertThat(operator.runs("consume results --from-beginning --until-end").lines())
+                .hasSize(20);
+        assertThat(operator.runs("queue redrive work")).contains("1 record was offered again");
+        assertThat(operator.runs("queue work work --until-empty -- sh -c", "cat; echo")
+                        .lines())
+                .containsExactlyInAnyOrder("0", "6", "7", "8", "9");
+        operator.runs("topic restore gone");
+        assertThat(operator.runs("consume gone --from-beginning --until-end").lines())
+                .hasSize(5);
+        assertThat(operator.runs("cluster backup")).contains("1 queue");
     }
 
     static List<Release> releasesWithBuckets() throws IOException {

@@ -2,10 +2,6 @@ package io.lograft.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lograft.broker.remote.format.BackupKeys;
-import io.lograft.broker.remote.legacy.OffsetsBackup;
-import io.lograft.broker.remote.store.ObjectStore;
-import io.lograft.broker.remote.store.StoreException;
 import io.lograft.client.Credentials;
 import io.lograft.client.Lograft;
 import io.lograft.client.LograftOptions;
@@ -18,8 +14,6 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
 import io.lograft.metadata.command.MetadataVersion;
-import io.lograft.metadata.ratis.MetadataBackup;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -95,7 +89,8 @@ class ClusterRestoreTest {
         List<String> uploaded = read(operator, "orders");
         assertThat(uploaded).hasSize(210).containsAll(orders);
         operator.runs("topic create last -p 1 -r 3");
-        awaitBackups();
+        assertThat(operator.runs("cluster backup")).contains("1 group and 1 queue", "scratch");
+        operator.sees("storage status", "newest backups: metadata .* ago, offsets .* ago");
 
         loseAllDisks();
         restoreCluster();
@@ -243,32 +238,5 @@ class ClusterRestoreTest {
                     .mapToLong(figure)
                     .sum();
         }
-    }
-
-    private void awaitBackups() {
-        try (Lograft cluster = connect();
-                ObjectStore bucket = store.store()) {
-            String id = cluster.admin().describeCluster().clusterId();
-            Eventually.holds(Operator.WAIT, "the last changes are backed up", () -> {
-                byte[] metadata = newest(bucket, BackupKeys.METADATA.prefix(id));
-                return MetadataBackup.read("backup", new ByteArrayInputStream(metadata))
-                                .image()
-                                .topic("last")
-                                .isPresent()
-                        && OffsetsBackup.decode("groups", newest(bucket, BackupKeys.GROUPS.prefix(id)))
-                                        .offsets()
-                                        .size()
-                                == 2
-                        && OffsetsBackup.decode("queues", newest(bucket, BackupKeys.QUEUES.prefix(id)))
-                                .offsets()
-                                .stream()
-                                .allMatch(saved -> saved.offset() == 70);
-            });
-        }
-        operator.sees("storage status", "newest backups: metadata .* ago, offsets .* ago");
-    }
-
-    private static byte[] newest(ObjectStore bucket, String prefix) throws StoreException {
-        return bucket.get(BackupKeys.versions(bucket.list(prefix, "")).getLast().key());
     }
 }

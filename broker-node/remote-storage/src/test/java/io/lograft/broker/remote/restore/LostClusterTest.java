@@ -571,14 +571,6 @@ final class LostClusterTest {
         upload(original, 20);
         keys(original, "cluster/" + ORDERS.topic(), "")
                 .forEach(key -> second.store.objects.put(key, original.store.objects.get(key)));
-        keys(second, BackupKeys.GROUPS.prefix("cluster"), "")
-                .forEach(key -> second.store.objects.put(
-                        key,
-                        new OffsetsBackup(
-                                        List.of(new SavedOffset("ahead", ORDERS, 900, "")),
-                                        Optional.of(List.of()),
-                                        new TreeMap<>(Map.of(ORDERS, 0)))
-                                .encode()));
 
         run(from(URL));
 
