@@ -8,21 +8,20 @@
 
 # Has a JDK 25 at JAVA_HOME, Maven and bash.
 ARG BUILDER=maven:3.9-eclipse-temurin-25
-# Has glibc, libstdc++ and a shell.
+# Has glibc, libstdc++, and a shell with the usual commands. Testcontainers' modules for Kafka and "nc -z" need bash.
 ARG BASE=debian:13-slim
 # "off" leaves out the start-up caches.
 ARG LOGRAFT_AOT=on
 
 # Everything but Java and the jars.
 FROM ${BASE} AS common
-# Kafka's commands are links to the command beside them.
 COPY bin /opt/lograft/bin
 COPY docker/lograft /opt/lograft/bin/lograft
 COPY config/broker.properties config/command-logging.properties config/logback-json.xml /opt/lograft/config/
-COPY docker/lograft /usr/bin/lograft
+COPY docker/image /opt/lograft/image
+RUN sh /opt/lograft/image/install
 
-# Number instead of a name: the base image need not know the user.
-RUN mkdir -p /var/lib/lograft && chown 10001:10001 /var/lib/lograft
+# A number, by which Kubernetes sees that it is not root.
 USER 10001:10001
 WORKDIR /var/lib/lograft
 VOLUME /var/lib/lograft

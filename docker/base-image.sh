@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a base image for docker/Dockerfile on this machine, from nothing but its JDK and C library: no registry is
-# needed. The image holds a Java runtime with the modules that a broker uses, glibc's libraries, and busybox for a shell.
+# needed. The image holds a Java runtime with the modules that a broker uses, glibc's libraries, its shells, and busybox.
 #
 #   docker/base-image.sh [NAME]     default name: lograft/base
 #
@@ -35,7 +35,7 @@ chmod 1777 "$root/tmp"
 
 # The C library where the dynamic linker looks for it, and what native libraries of ours and of RocksDB need.
 for library in libc.so.6 libm.so.6 libdl.so.2 libpthread.so.0 librt.so.1 libresolv.so.2 libnss_files.so.2 libnss_dns.so.2 \
-  libgcc_s.so.1 libstdc++.so.6 libz.so.1; do
+  libgcc_s.so.1 libstdc++.so.6 libz.so.1 libtinfo.so.6; do
   found=$(ldconfig -p | sed -n "s/.*[[:space:]]$library .*x86-64.*=> //p; s/.*[[:space:]]$library .*AArch64.*=> //p" | head -n 1)
   [[ -n $found ]] || { echo "note: no $library on this machine" >&2; continue; }
   mkdir -p "$root$(dirname "$found")"
@@ -46,9 +46,12 @@ mkdir -p "$root$(dirname "$loader")"
 cp -L "$loader" "$root$loader"
 
 cp "$(type -P busybox)" "$root/bin/busybox"
-for applet in sh ls cat cp mv rm mkdir chown chmod ps kill sleep df du head tail grep sed env id hostname; do
-  ln -s busybox "$root/bin/$applet"
+cp -L /bin/sh "$BASH" "$root/bin"
+# As in Debian's image there is no nc. That of busybox lacks -z.
+for applet in $(busybox --list); do
+  [[ $applet == nc || -e $root/bin/$applet ]] || ln -s busybox "$root/bin/$applet"
 done
+ln -s /bin/env "$root/usr/bin/env"
 printf 'root:x:0:0:root:/root:/bin/sh\nlograft:x:10001:10001:lograft:/var/lib/lograft:/bin/sh\n' > "$root/etc/passwd"
 printf 'root:x:0:\nlograft:x:10001:\n' > "$root/etc/group"
 printf 'passwd: files\ngroup: files\nhosts: files dns\n' > "$root/etc/nsswitch.conf"

@@ -21,6 +21,7 @@
 #
 # "--profile remote-storage" adds SeaweedFS, and the brokers use it for tiered topics from then on.
 
+# The volumes are named after the project, so a cluster would start empty under another name.
 name: lograft
 
 x-broker: &broker
@@ -34,33 +35,8 @@ x-broker: &broker
   depends_on:
     certificates: { condition: service_completed_successfully, required: false }
     store: { condition: service_healthy, required: false }
-  # A profile cannot change the settings of a service, so the certificates and keys that it leaves decide.
-  entrypoint:
-    - sh
-    - -c
-    - |
-      if [ -d security ]; then export LOGRAFT_SECURITY_DIR=security; else export LOGRAFT_SECURITY_MODE=$${LOGRAFT_SECURITY_MODE:-open}; fi
-      if [ -f /keys/store ]; then
-        export LOGRAFT_REMOTE_STORAGE_URL=s3://history LOGRAFT_REMOTE_STORAGE_ENDPOINT=http://store:8333
-        export LOGRAFT_REMOTE_STORAGE_CREDENTIALS=file:/keys/store
-      fi
-      # The host's browser comes from another address than the container's own, but on loopback nobody else can come.
-      case $$CONSOLE_PORT in *:*) published=$${CONSOLE_PORT%:*} ;; *) published=$$PUBLISHED_AT ;; esac
-      case $$published in
-        127.* | ::1 | "[::1]") export LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE=$${LOGRAFT_CONSOLE_REMOTE_CHANGES_ENABLE:-true} ;;
-      esac
-      id=0 external=
-      for port in $$GRPC_PORTS; do
-        case $$port in *:*) published=$${port%:*} ;; *) published=$$PUBLISHED_AT ;; esac
-        case $$published in "" | 127.0.0.1 | 0.0.0.0 | :: | "[::]" | "$$PUBLISHED_AT") published=$$OUTSIDE ;; esac
-        id=$$((id + 1))
-        # A port that Docker chooses, as with 0 or a range, is not known in here.
-        case $${port##*:} in "" | 0 | *[!0-9]*) continue ;; esac
-        external=$${external:+$$external,}$$id@$$published:$${port##*:}
-      done
-      export LOGRAFT_ADVERTISED_EXTERNAL_ADDRESSES=$$external
-      exec lograft "$$@"
-    - lograft
+  # Derives the settings that depend on the profiles and the published ports.
+  entrypoint: [/opt/lograft/image/compose-broker]
   command: [broker, start]
 
 x-environment: &environment
@@ -137,19 +113,7 @@ services:
     healthcheck: { disable: true }
     environment:
       OUTSIDE: ${KAFKA_ADVERTISED_HOST:-localhost}
-    entrypoint:
-      - sh
-      - -ec
-      - |
-        # First: should the rest fail, the brokers refuse to start rather than start open.
-        mkdir -p /1/security /2/security /3/security
-        [ -d security ] || lograft security init --brokers "1@broker-1,2@broker-2,3@broker-3,1@$$OUTSIDE,2@$$OUTSIDE,3@$$OUTSIDE"
-        # These files name others, which are to be found in the copy on the host.
-        sed -i "s|$$PWD/||g" security/kcat.conf security/grpcurl.options
-        for id in 1 2 3; do
-          cp security/broker-$$id/* /$$id/security
-          chown 10001:10001 /$$id /$$id/security /$$id/security/*
-        done
+    entrypoint: [/opt/lograft/image/compose-certificates]
     volumes: ["certificates:/var/lib/lograft", "broker-1:/1", "broker-2:/2", "broker-3:/3"]
 
   # A store with S3's interface. It makes its keys at the first start, and publishes no port.

@@ -18,11 +18,13 @@ import org.testcontainers.utility.DockerImageName;
  * }</pre>
  *
  * <p>Settings are variables: {@code withEnv("LOGRAFT_NUM_PARTITIONS", "6")}. Other containers of its network reach it
- * at ports 7400 (gRPC) and 9092 (Kafka's protocol). One thread starts and closes it; closing removes its records.
+ * at ports 7400 (gRPC), 9092 (Kafka's protocol) and 8081 (the schema registry).
+ * One thread starts and closes it; closing removes its records.
  */
 public final class LograftContainer extends GenericContainer<LograftContainer> {
     private static final int GRPC_PORT = 7400;
     private static final int HTTP_PORT = 7402;
+    private static final int REGISTRY_PORT = 8081;
     private static final int HOST_KAFKA_PORT = 19092;
     private static final String ADVERTISED_FILE = "/tmp/advertised";
 
@@ -43,11 +45,11 @@ public final class LograftContainer extends GenericContainer<LograftContainer> {
     /** From an image that docker/Dockerfile has made. */
     public LograftContainer(DockerImageName image) {
         super(image);
-        withExposedPorts(GRPC_PORT, HTTP_PORT, HOST_KAFKA_PORT);
+        withExposedPorts(GRPC_PORT, HTTP_PORT, HOST_KAFKA_PORT, REGISTRY_PORT);
         withEnv(
                 "LOGRAFT_LISTENERS",
                 "grpc://:" + GRPC_PORT + ",raft://:7401,http://:" + HTTP_PORT + ",kafka://:9092,kafka://:"
-                        + HOST_KAFKA_PORT);
+                        + HOST_KAFKA_PORT + ",registry://:" + REGISTRY_PORT);
         withEnv("LOGRAFT_SECURITY_MODE", "open");
         withCreateContainerCmdModifier(command -> command.withEntrypoint("sh"));
         withCommand("-c", START, "start", ADVERTISED_FILE);
@@ -73,6 +75,11 @@ public final class LograftContainer extends GenericContainer<LograftContainer> {
     /** Where the console and {@code /metrics} are, without a slash at the end. */
     public String httpUrl() {
         return "http://" + address(HTTP_PORT);
+    }
+
+    /** The {@code schema.registry.url} of serializers, once it has started. */
+    public String schemaRegistryUrl() {
+        return "http://" + address(REGISTRY_PORT);
     }
 
     private String address(int port) {

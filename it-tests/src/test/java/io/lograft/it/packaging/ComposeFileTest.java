@@ -54,14 +54,23 @@ class ComposeFileTest {
                 .isEqualTo("1@box:7400,2@box:7410,3@[::1]:7420");
     }
 
+    @Test
+    void theVolumesKeepTheirReleasedNames() {
+        assertThat(Shell.ROOT.resolve("docker/docker-compose.yml"))
+                .content()
+                .contains(
+                        "\nname: lograft\n",
+                        "\nvolumes:\n  broker-1:\n  broker-2:\n  broker-3:\n  certificates:\n  keys:\n  store:\n");
+    }
+
     private String valueAtStart(Shell shell, String variable) throws Exception {
-        String file = Files.readString(Shell.ROOT.resolve("docker/docker-compose.yml"));
-        String script = file.substring(file.indexOf("    - |\n") + 8, file.indexOf("    - lograft\n"));
         Path broker = Files.writeString(directory.resolve("lograft"), "#!/bin/sh\necho \"$" + variable + "\"\n");
         assertThat(broker.toFile().setExecutable(true)).isTrue();
         return shell.in(directory)
                 .with("PATH", directory + ":" + System.getenv("PATH"))
-                .run(Duration.ofMinutes(1), "sh", "-c", script.replace("$$", "$"))
+                .run(
+                        Duration.ofMinutes(1),
+                        Shell.ROOT.resolve("docker/image/compose-broker").toString())
                 .orFail()
                 .strip();
     }

@@ -56,6 +56,10 @@ class LograftContainerTest {
                 assertThat(metrics).asString(StandardCharsets.UTF_8).contains("lograft_is_controller");
             }
 
+            try (InputStream subjects =
+                    URI.create(broker.schemaRegistryUrl() + "/subjects").toURL().openStream()) {
+                assertThat(subjects).hasContent("[]");
+            }
             assertThat(broker.execInContainer("cat", "/proc/1/maps").getStdout())
                     .contains("/opt/lograft/broker.aot");
             var command = broker.execInContainer(
