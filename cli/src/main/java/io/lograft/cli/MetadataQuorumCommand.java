@@ -70,7 +70,7 @@ final class MetadataQuorumCommand extends NounCommand {
                                     numberOrNothing(voter.matchIndex()),
                                     voter.matchIndex() < 0 ? "-" : voter.lag(),
                                     numberOrNothing(voter.silentMs()),
-                                    state(voter),
+                                    quorum.leaderId() < 0 ? "unknown" : state(voter),
                                     voter.directoryId());
                         }
                         out.print(table);

@@ -71,6 +71,7 @@ public final class MetadataQuorum implements AutoCloseable {
     private final QuorumConfig config;
     private final List<Voter> formation;
     private final Voter self;
+    private final VoterPlaces places;
     private final UUID groupId;
     private final RaftGroup group;
     private final RaftServer server;
@@ -95,7 +96,10 @@ public final class MetadataQuorum implements AutoCloseable {
         this.self = new Voter(config.self(), directory.directoryId());
         boolean isFounder = formation.stream().anyMatch(self::isSameMember);
         this.groupId = directory.groupOf(formation);
-        this.group = isFounder ? QuorumGroup.of(groupId, formation) : QuorumGroup.withoutMembers(groupId);
+        this.places = directory.place(config);
+        this.group = isFounder
+                ? QuorumGroup.of(groupId, formation.stream().map(places::of).toList())
+                : QuorumGroup.withoutMembers(groupId);
         this.inFlight = new Semaphore(config.limits().inFlightMax());
         this.submitter = Executors.newSingleThreadExecutor(
                 Thread.ofPlatform().name("metadata-submit").daemon(true).factory());
@@ -121,6 +125,9 @@ public final class MetadataQuorum implements AutoCloseable {
                 .setProperties(properties)
                 .setParameters(parameters)
                 .build();
+        // Ratis keeps the first address that it learns for a peer, and reads its log only when it starts.
+        server.getServerRpc()
+                .addRaftPeers(places.overrides().stream().map(QuorumGroup::peer).toList());
         this.admin = new RaftAdmin(server, group, clientId, callIds, submitter);
     }
 
@@ -191,7 +198,7 @@ public final class MetadataQuorum implements AutoCloseable {
     }
 
     RaftView raft() {
-        return new RaftView(server, group, requests);
+        return new RaftView(server, group, requests, places);
     }
 
     /**

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,22 +47,31 @@ public final class QuorumDirectory {
 
     /** The content of {@code meta.properties}. */
     private record Content(
-            String directoryId, List<Voter> formation, boolean hasVoted, boolean isRemoved, Optional<UUID> group) {
+            String directoryId,
+            List<Voter> formation,
+            boolean hasVoted,
+            boolean isRemoved,
+            Optional<UUID> group,
+            VoterPlaces places) {
 
         static Content fresh() {
-            return new Content(randomId(), List.of(), false, false, Optional.empty());
+            return new Content(randomId(), List.of(), false, false, Optional.empty(), VoterPlaces.UNKNOWN);
         }
 
         Content formedOf(List<Voter> voters) {
-            return new Content(directoryId, voters, hasVoted, isRemoved, group);
+            return new Content(directoryId, voters, hasVoted, isRemoved, group, places);
+        }
+
+        Content at(VoterPlaces now) {
+            return new Content(directoryId, formation, hasVoted, isRemoved, group, now);
         }
 
         Content voted() {
-            return new Content(directoryId, formation, true, isRemoved, group);
+            return new Content(directoryId, formation, true, isRemoved, group, places);
         }
 
         Content removed() {
-            return new Content(directoryId, formation, hasVoted, true, group);
+            return new Content(directoryId, formation, hasVoted, true, group, places);
         }
     }
 
@@ -144,20 +155,30 @@ public final class QuorumDirectory {
                 || properties.getProperty("voters") == null) {
             throw new IOException(file + " is damaged");
         }
-        String voters = properties.getProperty("voters");
         try {
-            List<Voter> formation = voters.isEmpty()
-                    ? List.of()
-                    : Arrays.stream(voters.split(",", -1)).map(Voter::parse).toList();
             return new Content(
                     properties.getProperty("directory.id"),
-                    formation,
+                    list(properties, "voters", Voter::parse),
                     Boolean.parseBoolean(properties.getProperty("has.voted")),
                     Boolean.parseBoolean(properties.getProperty("removed")),
-                    Optional.ofNullable(properties.getProperty("group")).map(UUID::fromString));
+                    Optional.ofNullable(properties.getProperty("group")).map(UUID::fromString),
+                    new VoterPlaces(
+                            list(properties, "configured", VoterAddress::parse),
+                            list(properties, "reached", Voter::parse)));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is damaged: " + e.getMessage(), e);
         }
+    }
+
+    private static <T> List<T> list(Properties properties, String key, Function<String, T> parser) {
+        String text = properties.getProperty(key, "");
+        return text.isEmpty()
+                ? List.of()
+                : Arrays.stream(text.split(",", -1)).map(parser).toList();
+    }
+
+    private static String line(String key, List<?> values) {
+        return values.stream().map(Object::toString).collect(Collectors.joining(",", key + "=", "\n"));
     }
 
     /**
@@ -201,10 +222,7 @@ public final class QuorumDirectory {
             Path group = groups.filter(entry -> Files.exists(entry.resolve(CONFIGURATION)))
                     .findFirst()
                     .orElseThrow(() -> new IOException(raft + " does not list the voters"));
-            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(group.resolve(CONFIGURATION)));
-            List<Voter> voters = entry.getConfigurationEntry().getPeersList().stream()
-                    .map(peer -> QuorumGroup.voterOf(ProtoUtils.toRaftPeer(peer)))
-                    .toList();
+            List<Voter> voters = membersIn(group);
             String own = voters.stream()
                     .filter(voter -> voter.address().broker().equals(broker))
                     .map(Voter::directoryId)
@@ -212,8 +230,15 @@ public final class QuorumDirectory {
                     .orElseThrow(() -> new IOException(group + " has no vote of broker " + broker));
             String directoryId = own + "0".repeat(DIRECTORY_ID_DIGITS - own.length());
             UUID id = UUID.fromString(group.getFileName().toString());
-            return new Content(directoryId, Voter.sorted(voters), true, false, Optional.of(id));
+            return new Content(directoryId, Voter.sorted(voters), true, false, Optional.of(id), VoterPlaces.UNKNOWN);
         }
+    }
+
+    private static List<Voter> membersIn(Path group) throws IOException {
+        LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(group.resolve(CONFIGURATION)));
+        return entry.getConfigurationEntry().getPeersList().stream()
+                .map(peer -> QuorumGroup.voterOf(ProtoUtils.toRaftPeer(peer)))
+                .toList();
     }
 
     private static boolean holdsRaftGroup(Path dir) throws IOException {
@@ -267,6 +292,62 @@ public final class QuorumDirectory {
         store();
     }
 
+    /** For a voter that is about to join: remembers where the controller reaches the members, which may have moved. */
+    public void expect(List<Voter> members) throws IOException {
+        keep(new VoterPlaces(content.places().configured(), members));
+    }
+
+    /** Takes the edited entries of {@code metadata.voters}, and remembers them durably. */
+    VoterPlaces place(QuorumConfig config) throws IOException {
+        VoterPlaces before = content.places();
+        List<Voter> members = storedMembers();
+        try {
+            keep(
+                    members.isEmpty()
+                            ? new VoterPlaces(config.voters(), before.overrides())
+                            : before.after(config, members, content.formation()));
+        } catch (IllegalArgumentException shared) {
+            throw new IOException(shared.getMessage(), shared);
+        }
+        for (Voter member : members) {
+            VoterAddress now = content.places().of(member).address();
+            if (!now.equals(before.of(member).address())) {
+                LOG.warn(
+                        "by metadata.voters, voter {} has moved to {}",
+                        before.of(member).address(),
+                        now);
+            } else if (config.voters().stream()
+                    .anyMatch(entry ->
+                            entry.broker().equals(now.broker()) && !entry.raft().equals(now.raft()))) {
+                LOG.warn(
+                        "the entry of voter {} in metadata.voters is out of date, and is ignored; write {}",
+                        now.broker(),
+                        now);
+            }
+        }
+        return content.places();
+    }
+
+    private List<Voter> storedMembers() throws IOException {
+        Path group = raftDir().resolve(groupOf(content.formation()).toString());
+        try {
+            return Files.exists(group.resolve(CONFIGURATION)) ? membersIn(group) : List.of();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
+            // Ratis finds the members in its log then.
+            LOG.warn(
+                    "{} is damaged, so only the founders can get new addresses at this start",
+                    group.resolve(CONFIGURATION));
+            return content.formation();
+        }
+    }
+
+    private void keep(VoterPlaces places) throws IOException {
+        if (!places.equals(content.places())) {
+            content = content.at(places);
+            store();
+        }
+    }
+
     /** Remembers durably that Ratis has a log and votes here, so that their absence later is noticed. */
     void markVoted() throws IOException {
         if (!content.hasVoted()) {
@@ -312,7 +393,8 @@ public final class QuorumDirectory {
                 + "has.voted=" + content.hasVoted() + "\n"
                 + "removed=" + content.isRemoved() + "\n"
                 + content.group().map(group -> "group=" + group + "\n").orElse("")
-                + "voters=" + content.formation().stream().map(Voter::toString).collect(Collectors.joining(",")) + "\n";
+                + line("configured", content.places().configured())
+                + line("reached", content.places().overrides()) + line("voters", content.formation());
         Path temporary = dir.resolve(FILE + ".tmp");
         Files.writeString(temporary, text);
         force(temporary);

@@ -52,7 +52,7 @@ final class QuorumGroup {
         VoterAddress address = voter.address();
         return RaftPeer.newBuilder()
                 .setId(peerId(voter))
-                .setAddress(AddressText.of(address.host(), address.raftPort()))
+                .setAddress(address.raft())
                 .setClientAddress(AddressText.of(address.host(), address.grpcPort()))
                 .build();
     }

@@ -23,7 +23,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /** The state of a Raft server, in our types. Reads only. */
-record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
+record RaftView(RaftServer server, RaftGroup group, VoterRequests requests, VoterPlaces places) {
 
     private RaftServer.Division division() {
         try {
@@ -31,6 +31,10 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
         } catch (IOException e) {
             throw new UncheckedIOException("the Raft server has no group " + group.getGroupId(), e);
         }
+    }
+
+    private Voter voterOf(RaftPeer peer) {
+        return places.of(QuorumGroup.voterOf(peer));
     }
 
     private DivisionInfo info() {
@@ -88,10 +92,10 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
         return voters(division().getRaftConf());
     }
 
-    private static VoterSet voters(RaftConfiguration conf) {
+    private VoterSet voters(RaftConfiguration conf) {
         return new VoterSet(
                 conf.getLogEntryIndex(),
-                conf.getCurrentPeers().stream().map(QuorumGroup::voterOf).toList());
+                conf.getCurrentPeers().stream().map(this::voterOf).toList());
     }
 
     /** The members, where no change of them is under way that might still come to nothing. */
@@ -124,7 +128,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
         for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
             RaftPeerId id = peer.getId();
             voters.add(new QuorumStatus.VoterStatus(
-                    QuorumGroup.voterOf(peer),
+                    voterOf(peer),
                     matches.getOrDefault(id, -1L),
                     commits.getOrDefault(id, -1L),
                     silences.getOrDefault(id, -1L)));
@@ -194,7 +198,7 @@ record RaftView(RaftServer server, RaftGroup group, VoterRequests requests) {
     Optional<VoterAddress> voter(RaftPeerId id) {
         return division().getRaftConf().getCurrentPeers().stream()
                 .filter(peer -> peer.getId().equals(id))
-                .map(peer -> QuorumGroup.voterOf(peer).address())
+                .map(peer -> voterOf(peer).address())
                 .findFirst();
     }
 

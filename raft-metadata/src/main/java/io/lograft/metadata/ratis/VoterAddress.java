@@ -53,9 +53,14 @@ public record VoterAddress(BrokerId broker, String host, int raftPort, int grpcP
         return List.copyOf(voters);
     }
 
+    /** {@code HOST:PORT} of the Raft server. */
+    String raft() {
+        return AddressText.of(host, raftPort);
+    }
+
     /** The form that {@link #parse} reads. */
     @Override
     public String toString() {
-        return broker + "@" + AddressText.of(host, raftPort) + "/" + grpcPort;
+        return broker + "@" + raft() + "/" + grpcPort;
     }
 }

@@ -135,6 +135,12 @@ final class TestVoters implements AutoCloseable {
         }
     }
 
+    /** Gives a voter another port in the configuration of all that start from now on. */
+    void move(int id) {
+        int port = FreePorts.one();
+        addresses.set(id - 1, new VoterAddress(new BrokerId(id), "127.0.0.1", port, port - 1));
+    }
+
     void stop(int id) throws IOException {
         running.remove(id).close();
     }

@@ -178,4 +178,34 @@ final class VoterMembershipTest {
             assertThat(voters.awaitControllerOtherThan(leader)).isEqualTo(left);
         }
     }
+
+    @Test
+    void aQuorumWorksAndGrowsAfterAllVotersHaveMoved() throws Exception {
+        try (TestVoters voters = new TestVoters(dir, 1, 3, TIMINGS, LIMITS)) {
+            voters.startAll();
+            voters.start(2);
+            assertThat(voters.change(2, true).isOk()).isTrue();
+            write(voters.controller(), 1);
+            voters.awaitAgreement(voters.controller().image().index());
+
+            voters.move(1);
+            voters.move(2);
+            for (int start = 0; start < 2; start++) {
+                voters.stop(1);
+                voters.stop(2);
+                voters.start(1);
+                voters.start(2);
+                write(voters.controller(), 2 + start);
+            }
+
+            QuorumDirectory.open(voters.dir(3), new BrokerId(3))
+                    .expect(voters.controller().voters().voters());
+            MetadataQuorum newcomer = voters.start(3);
+            assertThat(voters.change(3, true).isOk()).isTrue();
+            voters.controller().transferTo(newcomer.self(), 30_000).join();
+            TestVoters.await("the newcomer to lead", newcomer::isController);
+            write(newcomer, 4);
+            assertThat(newcomer.voters().addresses()).isEqualTo(voters.config(3).voters());
+        }
+    }
 }

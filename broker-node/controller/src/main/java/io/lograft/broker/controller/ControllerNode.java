@@ -517,6 +517,7 @@ public final class ControllerNode implements AutoCloseable {
                     || opened.isRemoved()
                     || !opened.formation().orElse(formation).equals(formation);
             directory = isUsedUp ? opened.renew() : opened;
+            directory.expect(heard.voters());
             LOG.info("broker {} is preparing to vote, with directory {}", self, directory.directoryId());
             run(formation);
             running = quorum;

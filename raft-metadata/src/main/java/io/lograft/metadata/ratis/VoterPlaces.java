@@ -1,0 +1,69 @@
+package io.lograft.metadata.ratis;
+
+import java.util.List;
+
+/**
+ * Where a voter reaches the others. The Raft log keeps the address with which each one joined, and only a majority could change
+ * that. So an entry of {@code metadata.voters} overrides it once the entry is edited. An entry that has stayed the same does
+ * not, as it may be from before its voter was replaced. Pure.
+ *
+ * @param configured {@code metadata.voters} at the last start; empty if that is not known
+ * @param overrides these addresses count instead of those in the Raft log
+ */
+record VoterPlaces(List<VoterAddress> configured, List<Voter> overrides) {
+    static final VoterPlaces UNKNOWN = new VoterPlaces(List.of(), List.of());
+
+    /**
+     * The places for a start with this configuration. Throws IllegalArgumentException if two voters would share an address,
+     * because one server's answers would then count twice.
+     *
+     * @param members as the Raft log has them
+     */
+    VoterPlaces after(QuorumConfig config, List<Voter> members, List<Voter> founders) {
+        List<VoterAddress> before = configured.isEmpty() ? presumed(config, members, founders) : configured;
+        List<Voter> placed = members.stream()
+                .map(member -> config.voters().stream()
+                        .filter(entry -> entry.broker().equals(member.address().broker()) && !before.contains(entry))
+                        .map(entry -> new Voter(entry, member.directoryId()))
+                        .findFirst()
+                        .orElse(of(member)))
+                .toList();
+        if (placed.stream().map(voter -> voter.address().raft()).distinct().count() < placed.size()) {
+            throw new IllegalArgumentException("metadata.voters gives a voter the address of another; correct all of "
+                    + placed.stream().map(Voter::address).toList());
+        }
+        // An override stays even if the newest members agree with it, since Ratis reads the older ones too.
+        return new VoterPlaces(
+                config.voters(),
+                placed.stream()
+                        .filter(voter ->
+                                !members.contains(voter) || overrides.stream().anyMatch(voter::isSameMember))
+                        .toList());
+    }
+
+    /** Versions up to 0.4.0 kept only the founders' entries. The others count as edited if this voter itself has moved. */
+    private static List<VoterAddress> presumed(QuorumConfig config, List<Voter> members, List<Voter> founders) {
+        boolean hasMoved = members.stream()
+                .noneMatch(
+                        member -> member.address().raft().equals(config.self().raft()));
+        return members.stream()
+                .flatMap(member -> hasMoved || founders.stream().anyMatch(member::isSameMember)
+                        ? founders.stream()
+                                .map(Voter::address)
+                                .filter(entry ->
+                                        entry.broker().equals(member.address().broker()))
+                        : config.voters().stream()
+                                .filter(entry ->
+                                        entry.broker().equals(member.address().broker())))
+                .toList();
+    }
+
+    /** The same member, at the address that counts. */
+    Voter of(Voter member) {
+        return overrides.stream()
+                .filter(member::isSameMember)
+                .map(moved -> new Voter(moved.address(), member.directoryId()))
+                .findFirst()
+                .orElse(member);
+    }
+}
