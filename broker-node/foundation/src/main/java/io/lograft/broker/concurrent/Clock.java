@@ -23,4 +23,9 @@ public interface Clock {
 
     /** Milliseconds since the Unix epoch: for timestamps of records, never for intervals. */
     long wallMs();
+
+    /** True for a moment after the time of day has jumped, in which {@link #wallMs} may still be the former time. */
+    default boolean hasJustJumped() {
+        return false;
+    }
 }

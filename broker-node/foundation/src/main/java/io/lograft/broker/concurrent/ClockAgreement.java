@@ -19,6 +19,9 @@ public final class ClockAgreement implements Clock {
     /** How long a clock that jumped is not trusted. */
     static final long SETTLE_MS = 600_000;
 
+    /** After so long, the heartbeats have told whether the other clocks jumped too, as they do when a laptop sleeps. */
+    static final long COMPARISON_MS = 15_000;
+
     /** The controller's answer where the clocks of the brokers tell no common time. */
     public static final long NO_AGREEMENT = -1;
 
@@ -39,6 +42,7 @@ public final class ClockAgreement implements Clock {
     private long ownAheadMs;
 
     private long untrustedUntilMs = Long.MIN_VALUE;
+    private long comparedAtMs = Long.MIN_VALUE;
 
     /** Knows nothing yet, and goes by this machine's own clock. */
     public ClockAgreement(Clock own) {
@@ -70,8 +74,15 @@ public final class ClockAgreement implements Clock {
         long aheadMs = own.wallMs() - nowMs;
         if (Math.abs(aheadMs - ownAheadMs) > DIFFERENCE_MS_MAX) {
             untrustedUntilMs = nowMs + SETTLE_MS;
+            comparedAtMs = nowMs + COMPARISON_MS;
         }
         ownAheadMs = aheadMs;
+    }
+
+    @Override
+    public synchronized boolean hasJustJumped() {
+        noteJump();
+        return own.nowMs() < comparedAtMs;
     }
 
     private synchronized boolean isSettled() {

@@ -104,4 +104,16 @@ class ClockAgreementTest {
         pass(1);
         assertThat(agreement.isSound()).isTrue();
     }
+
+    @Test
+    void aJumpIsKnownBeforeTheNextHeartbeatAndOnlyForAMoment() {
+        agreed(WALL_MS);
+        assertThat(agreement.hasJustJumped()).isFalse();
+
+        wallMs += TEN_DAYS_MS;
+        assertThat(agreement.hasJustJumped()).isTrue();
+
+        pass(ClockAgreement.COMPARISON_MS);
+        assertThat(agreement.hasJustJumped()).isFalse();
+    }
 }

@@ -116,6 +116,8 @@ public final class ProduceIntake {
     private static final BatchFault NO_REGISTRY = new BatchFault(
             ErrorCode.BUSY,
             "a record names a schema that this broker does not know, and the registry cannot be read now");
+    private static final BatchFault CLOCK_JUMPED =
+            new BatchFault(ErrorCode.BUSY, "the broker's clock has just jumped, so it cannot judge timestamps yet");
 
     private final PartitionRegistry partitions;
     private final Leaderships leaderships;
@@ -224,6 +226,10 @@ public final class ProduceIntake {
         BatchVerdict verdict = check.finish(framed, wallMs);
         if (verdict.fault().isPresent()) {
             BatchFault fault = verdict.fault().get();
+            if (fault.code() == ErrorCode.INVALID_TIMESTAMP && codec.clock().hasJustJumped()) {
+                refuse(arrival.reply(), partition, CLOCK_JUMPED, List.of());
+                return true;
+            }
             boolean isAboutRecords =
                     fault.code() == ErrorCode.INVALID_TIMESTAMP || fault.code() == ErrorCode.INVALID_REQUEST;
             refuse(arrival.reply(), partition, fault, isAboutRecords ? check.faultyRecords(framed, wallMs) : List.of());

@@ -3,6 +3,9 @@ package io.lograft.broker.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lograft.broker.access.Caller;
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.ClockAgreement;
+import io.lograft.broker.concurrent.EventLoopGroup;
 import io.lograft.broker.fuzz.FuzzedBroker;
 import io.lograft.broker.replica.ProduceOutcome;
 import io.lograft.broker.replica.RequiredAcks;
@@ -26,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,16 +67,20 @@ class ProduceIntakeTest {
         }
     };
 
-    private final ProduceIntake intake = new ProduceIntake(
-            new ProduceIntake.Environment(
-                    broker.registry(),
-                    partition -> {
-                        throw new AssertionError(partition + " is led here");
-                    },
-                    broker.loops(),
-                    () -> schemas),
-            0,
-            () -> {});
+    private ProduceIntake intake = intakeOn(broker.loops());
+
+    private ProduceIntake intakeOn(EventLoopGroup codecLoops) {
+        return new ProduceIntake(
+                new ProduceIntake.Environment(
+                        broker.registry(),
+                        partition -> {
+                            throw new AssertionError(partition + " is led here");
+                        },
+                        codecLoops,
+                        () -> schemas),
+                0,
+                () -> {});
+    }
 
     @AfterEach
     void stop() {
@@ -122,6 +130,35 @@ class ProduceIntakeTest {
 
         assertThat(outcomes).containsExactly(outcome);
         assertThat(faultCount).isZero();
+    }
+
+    @Test
+    void afterAJumpABatchIsRetriedUntilTheClocksAreCompared() {
+        AtomicLong wallMs = new AtomicLong(1_000_000);
+        ClockAgreement clock = new ClockAgreement(new Clock() {
+            @Override
+            public long nowMs() {
+                return 0;
+            }
+
+            @Override
+            public long wallMs() {
+                return wallMs.get();
+            }
+        });
+        clock.recordControllerTime(wallMs.get(), wallMs.get());
+        try (EventLoopGroup loops =
+                new EventLoopGroup("codec", 1, clock, 1, failure -> outcomes.add(failure.toString()))) {
+            intake = intakeOn(loops);
+            broker.checkBy(ProduceRules.of(1 << 16).with(Map.of("message.timestamp.before.max.ms", "60000"), false));
+
+            wallMs.set(1_000);
+            send("first");
+            clock.recordControllerTime(1_000, 1_000);
+            send("again");
+        }
+
+        assertThat(outcomes).containsExactly("first BUSY", "again at 4");
     }
 
     private void validate(String mode) {
