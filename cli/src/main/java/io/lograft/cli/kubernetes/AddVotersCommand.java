@@ -6,6 +6,8 @@ import io.lograft.cli.Result;
 import io.lograft.client.Lograft;
 import io.lograft.model.Amount;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  lograft kubernetes add-voters shop --voters 5 --account /account"})
 final class AddVotersCommand extends KubernetesVerb {
     private static final long POLL_MS = 2_000;
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(15);
 
     @Parameters(paramLabel = "NAME", description = "The StatefulSet.")
     private String name;
@@ -31,10 +34,7 @@ final class AddVotersCommand extends KubernetesVerb {
     @Override
     Result run(CliContext context, KubernetesApi api) throws IOException, InterruptedException {
         context.err().println("waiting until all pods of " + name + " are up to date and ready");
-        Patience patience = Patience.unlimited();
-        while (!api.isRolledOut(name)) {
-            patience.pause(POLL_MS);
-        }
+        awaitRollout(api, name, POLL_MS, context.err());
         try (Lograft cluster = context.connect()) {
             VoteTransfer transfer = new VoteTransfer(context, cluster.admin());
             VotePlan plan = VotePlan.toGrow(transfer.voters(), wanted);
@@ -42,6 +42,26 @@ final class AddVotersCommand extends KubernetesVerb {
             record AddedVoters(List<Integer> brokerIds) {}
             return Result.of(
                     new AddedVoters(plan.added()), Amount.past(plan.added().size(), "voter") + " added");
+        }
+    }
+
+    /** A rolling restart may take hours, and the job has only a few attempts, so a failed call does not end the wait. */
+    static void awaitRollout(KubernetesApi api, String name, long pollMs, PrintStream err)
+            throws IOException, InterruptedException {
+        Patience outage = new Patience(OUTAGE_MAX);
+        while (true) {
+            try {
+                if (api.isRolledOut(name)) {
+                    return;
+                }
+                outage.renew();
+            } catch (IOException failed) {
+                if (outage.isOver()) {
+                    throw failed;
+                }
+                err.println("trying again: " + failed.getMessage());
+            }
+            outage.pause(pollMs);
         }
     }
 }

@@ -75,7 +75,7 @@ final class CheckUpgradeCommand extends KubernetesVerb {
         if (!decommissions) {
             List<String> troubles = new ArrayList<>(UpgradeRules.againstShrinking(brokers, present, wanted));
             if (!troubles.isEmpty()) {
-                troubles.add("with decommissionOnScaleDown=true, the chart takes these steps itself");
+                troubles.add("with decommissionOnScaleDown=true, \"helm upgrade\" takes these steps itself");
             }
             return troubles;
         }

@@ -39,12 +39,14 @@ final class KubernetesApi implements SecretStore {
 
     private final String server;
     private final String namespace;
-    private final String token;
+    /** The kubelet replaces this file before the token in it expires. */
+    private final Path token;
+
     private final SSLSocketFactory tls;
     /** As they were read. Each has its version, by which the server refuses to overwrite a newer one. */
     private final Map<String, JsonObject> secrets = new HashMap<>();
 
-    private KubernetesApi(String server, String namespace, String token, SSLSocketFactory tls) {
+    private KubernetesApi(String server, String namespace, Path token, SSLSocketFactory tls) {
         this.server = server;
         this.namespace = namespace;
         this.token = token;
@@ -53,7 +55,7 @@ final class KubernetesApi implements SecretStore {
 
     static KubernetesApi of(Path account, Map<String, String> environment) throws IOException {
         String namespace = Files.readString(account.resolve("namespace")).strip();
-        String token = Files.readString(account.resolve("token")).strip();
+        Path token = account.resolve("token");
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null) {
             throw new CliFailure("INVALID_CONFIG", "KUBERNETES_SERVICE_HOST is not set; this command runs in a pod");
@@ -153,7 +155,8 @@ final class KubernetesApi implements SecretStore {
         connection.setReadTimeout(TIMEOUT_MS);
         connection.setInstanceFollowRedirects(false);
         connection.setRequestMethod(method);
-        connection.setRequestProperty("Authorization", "Bearer " + token);
+        connection.setRequestProperty(
+                "Authorization", "Bearer " + Files.readString(token).strip());
         connection.setRequestProperty("Accept", "application/json");
         try {
             return exchange(connection, body);

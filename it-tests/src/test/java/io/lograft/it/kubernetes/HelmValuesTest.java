@@ -25,6 +25,20 @@ class HelmValuesTest {
     @TempDir
     Path directory;
 
+    @Test
+    void aRollbackOnlyChecks() throws Exception {
+        List<String> objects =
+                List.of(render("{decommissionOnScaleDown: true}").orFail().split("\n---\n", -1));
+
+        assertThat(objects)
+                .filteredOn(object -> object.contains("--decommission"))
+                .singleElement()
+                .asString()
+                .contains("pre-upgrade")
+                .doesNotContain("pre-rollback");
+        assertThat(objects).anyMatch(object -> object.contains("pre-rollback") && object.contains("check-upgrade"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {voters: 4}                                                | voters
