@@ -104,6 +104,7 @@ final class KeytabFile {
                 "Kerberos tickets are accepted for {}, and the default realm is {}",
                 kerberos.principals(),
                 kerberos.defaultRealm());
+        kerberos.weakPrincipals().forEach(warning -> LOG.warn("{}", warning));
         for (String host : advertisedHosts) {
             if (!kerberos.hasKeyFor(host)) {
                 LOG.warn(

@@ -3,6 +3,7 @@ package io.lograft.broker.access.login;
 import io.lograft.access.Names;
 import io.lograft.broker.access.login.SaslExchange.Step;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,22 @@ public final class Kerberos {
     /** True if a client that connects by this host name can get a ticket that the broker accepts. */
     public boolean hasKeyFor(String host) {
         return ownIn(keytab).stream().anyMatch(principal -> principal.isAt(host));
+    }
+
+    /** A warning for each principal that has only weak keys. */
+    public List<String> weakPrincipals() {
+        Keytab keys = keytab;
+        List<String> warnings = new ArrayList<>();
+        for (ServicePrincipal principal : ownIn(keys)) {
+            List<Optional<String>> weaknesses = keys.keysOf(principal).stream()
+                    .map(key -> TicketFault.weakness(key.cipher()))
+                    .toList();
+            if (weaknesses.stream().allMatch(Optional::isPresent)) {
+                warnings.add("the key of " + principal + " has "
+                        + weaknesses.getFirst().orElseThrow());
+            }
+        }
+        return warnings;
     }
 
     public String defaultRealm() {

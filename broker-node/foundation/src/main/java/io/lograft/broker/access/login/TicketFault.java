@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,6 +38,7 @@ record TicketFault(Cause cause, String reason) {
             20, "aes256-cts-hmac-sha384-192",
             23, "rc4-hmac");
 
+    private static final Set<Integer> WEAK_CIPHERS = Set.of(16, 23);
     private static final int PRINCIPALS_SHOWN_MAX = 5;
 
     /** The fault that is plain before the ticket is opened. */
@@ -72,15 +74,30 @@ record TicketFault(Cause cause, String reason) {
         return Optional.empty();
     }
 
+    /** Names a weak encryption type with its cures; empty for any other. */
+    static Optional<String> weakness(int cipher) {
+        return Optional.of(cipher)
+                .filter(WEAK_CIPHERS::contains)
+                .map(weak -> "the encryption type " + CIPHERS.get(weak)
+                        + ", which Java refuses by default; give that principal AES keys, or set allow_weak_crypto = true"
+                        + " in the broker's krb5.conf");
+    }
+
     private static Optional<TicketFault> fault(Cause cause, String reason) {
         return Optional.of(new TicketFault(cause, reason));
     }
 
     /** The fault for a failure of the JDK, which tells Kerberos' error code only in its message. */
     static TicketFault of(Throwable failure, TicketLabel ticket, Keytab keytab) {
-        String said = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .map(cause -> Objects.toString(cause.getMessage(), ""))
-                .collect(Collectors.joining(": "));
+        List<String> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .map(Throwable::getMessage)
+                .filter(Objects::nonNull)
+                .toList();
+        String said = String.join(": ", causes);
+        Optional<String> weakness = weakness(ticket.cipher());
+        if (said.contains("not supported/enabled") && weakness.isPresent()) {
+            return new TicketFault(Cause.CIPHER, "the ticket for " + ticket.server() + " has " + weakness.get());
+        }
         if (said.contains("(37)")) {
             return new TicketFault(
                     Cause.CLOCK,
@@ -104,7 +121,10 @@ record TicketFault(Cause cause, String reason) {
         if (said.contains("Checksum failed")) {
             return ofWrongKey(ticket, keytab);
         }
-        return new TicketFault(Cause.MALFORMED, "a message is not valid: " + TopicRules.abbreviate(said));
+        // The outer causes only say that the sign-in failed, and would fill all the room.
+        String innermost =
+                causes.isEmpty() ? said : causes.getLast().replaceFirst(".*\\(Mechanism level: (.*)\\)", "$1");
+        return new TicketFault(Cause.MALFORMED, "a message is not valid: " + TopicRules.abbreviate(innermost));
     }
 
     /** The JDK tries the newest key if the ticket's version is missing, because ktpass often writes a wrong version. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +43,7 @@ class TicketFaultTest {
             Ticket not yet valid (33)                          | 4 | true  | not yet valid
             Client not yet valid - try again later (21)        | 4 | true  | not yet valid
             Clock skew too great (37)                          | 4 | false | the clocks of the client and the broker
+            Failure unspecified (Mechanism level: No such key) | 4 | false | is not valid: No such key
             Ticket expired (32)                                | 4 | false | has expired
             RC4 encryption type not in permitted_enctypes list | 4 | false | the session key
             Checksum failed                                    | 4 | false | does not open the ticket
@@ -53,5 +56,18 @@ class TicketFaultTest {
                 KEYTAB);
         assertThat(fault.reason()).contains(reason);
         assertThat(fault.refusal().code().isRetriable()).isEqualTo(isTemporary);
+    }
+
+    @Test
+    void aWeakCipherIsNamedWithBothCures() {
+        Keytab old = new Keytab(List.of(key("kafka/old", 1, 23), key("kafka/both", 1, 23), key("kafka/both", 1, 18)));
+        TicketFault fault = TicketFault.of(
+                new IOException("Encryption type RC4 with HMAC is not supported/enabled"),
+                new TicketLabel(principal("kafka/old"), 23, 1),
+                old);
+        Kerberos started = new Kerberos(new Kerberos.Settings("kafka", null, Optional.empty()), old, Runnable::run);
+
+        assertThat(fault.reason()).contains("rc4-hmac", "AES keys", "allow_weak_crypto");
+        assertThat(started.weakPrincipals()).singleElement().asString().contains("kafka/old", "rc4-hmac");
     }
 }
