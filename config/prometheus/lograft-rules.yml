@@ -90,6 +90,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: LograftUserCertificateExpiring
+        expr: min by (job, user) (lograft_user_certificate_expiry_seconds) < 30 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the certificate of user {{ $labels.user }} expires in {{ $value | humanizeDuration }}"
       - alert: LograftClockWrong
         expr: lograft_is_clock_sound == 0
         for: 5m

@@ -34,6 +34,8 @@ test("cluster, a broker's disks and settings", async () => {
   await sees("Healthy");
   await row(/Broker 1 .* live ok controller/);
   await page.getByRole("img", { name: "Throughput, at most" }).waitFor();
+  await sees("Brokers OK");
+  assert.equal(await page.locator("aside nav kbd:visible").count(), 0, "a key beside a page reads as a count");
   await picture("cluster");
   await follow("Broker 2");
   await row(/broker-2\/log online/);

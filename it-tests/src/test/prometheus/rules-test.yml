@@ -20,6 +20,7 @@ tests:
       - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="a"}', values: 2592000 2591999+0x10 2592000}
       - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="b"}', values: 2592000 604799+0x10 2592000}
       - {series: 'lograft_certificate_expiry_seconds{job="lograft",instance="open"}', values: Inf Inf Inf}
+      - {series: 'lograft_user_certificate_expiry_seconds{job="lograft",user="alice"}', values: Inf 2591999+0x10 Inf}
       - {series: 'lograft_is_clock_sound{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'up{job="lograft"}', values: 1 0+0x10 1}
       - {series: 'lograft_full_log_directories{job="lograft"}', values: 0 1+0x10 0}
@@ -63,6 +64,7 @@ tests:
           - {labels: '{alertname="LograftVoterMissing"}', value: 1}
           - {labels: '{alertname="LograftHealingBlocked"}', value: 1}
           - {labels: '{alertname="LograftCertificateExpiring"}', value: 2}
+          - {labels: '{alertname="LograftUserCertificateExpiring"}', value: 1}
           - {labels: '{alertname="LograftMirrorBehind"}', value: 1}
           - {labels: '{alertname="LograftRestorePointAgeing"}', value: 1}
           - {labels: '{alertname="LograftUploadsBehind"}', value: 1}

@@ -34,11 +34,11 @@ function show() {
   for (const { tab } of menu) tab.ariaCurrent = tab === entry?.tab ? "page" : null;
 }
 
-/** Keeps the cluster's health in sight on every page. A user who may not know it gets no mark. */
+/** Keeps the brokers' health in sight, which says nothing of groups. A user who may not know it gets no mark. */
 async function showHealth() {
   const mark = /** @type {HTMLElement} */ (document.getElementById("health"));
   const [text, look] = await ask("health").then(
-    ({ troubles }) => (troubles.length === 0 ? ["No problems", "good"] : [amount(troubles.length, "problem"), "bad"]),
+    ({ troubles }) => (troubles.length === 0 ? ["Brokers OK", "good"] : [amount(troubles.length, "problem"), "bad"]),
     (failure) => (failure.status === 401 || failure.status === 403 ? ["", ""] : ["No answer", "bad"]),
   );
   mark.replaceChildren(...(text ? [link(pill(text, look), "cluster", {})] : []));

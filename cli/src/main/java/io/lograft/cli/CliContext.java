@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -23,6 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param out results
  * @param err progress, notes and errors
  * @param end for commands that have to finish something when a signal ends the process
+ * @param beforeConnecting prints notes about the cluster and the credentials
  */
 public record CliContext(
         ClusterChoice choice,
@@ -31,7 +33,8 @@ public record CliContext(
         ToolFormat tool,
         ResultStream out,
         PrintStream err,
-        GracefulExit end) {
+        GracefulExit end,
+        Consumer<CliContext> beforeConnecting) {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -82,9 +85,12 @@ public record CliContext(
         return "lograft" + choice.options() + command.substring("lograft".length());
     }
 
-    /** By {@code --security} or the profile. */
+    /** By {@code --security} or the profile. Every way to connect asks for them. */
     public Credentials credentials() {
-        return given.or(() -> security().map(Credentials::of)).orElseGet(Credentials::none);
+        Credentials credentials =
+                given.or(() -> security().map(Credentials::of)).orElseGet(Credentials::none);
+        beforeConnecting.accept(this);
+        return credentials;
     }
 
     /** Throws CliFailure with USAGE for addresses that are none. */

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>{@code --bootstrap} and {@code --security}
  *   <li>{@code --profile}, beside which the variables are ignored
- *   <li>the variables
+ *   <li>{@code LOGRAFT_PROFILE}, unless an option names an address
+ *   <li>the other variables
  *   <li>the profile in use, unless an address is named, so that its credentials go to no other cluster
  *   <li>{@code localhost:7400}, without credentials
  * </ol>
@@ -34,6 +35,11 @@ public record ClusterChoice(
     /** The value of {@code LOGRAFT_BOOTSTRAP}. */
     public static Optional<String> bootstrapVariable(Map<String, String> environment) {
         return variable(environment, "LOGRAFT_BOOTSTRAP");
+    }
+
+    /** The value of {@code LOGRAFT_PROFILE}. */
+    public static Optional<String> profileVariable(Map<String, String> environment) {
+        return variable(environment, "LOGRAFT_PROFILE");
     }
 
     /** A variable that is empty is one that was not set: compose files pass on ${NAME:-} so. */
@@ -54,17 +60,40 @@ public record ClusterChoice(
             return securityOption.filter(files -> !files.isBlank()).map(Path::of);
         }
         return variable(environment, Credentials.VARIABLE)
-                .filter(files -> profileOption.isEmpty())
+                .filter(files -> profileName().isEmpty())
                 .map(Path::of)
                 .or(() -> profile().flatMap(Profile::security));
     }
 
     /** The profile that counts for this command. */
     private Optional<Profile> profile() {
-        if (profileOption.isPresent()) {
-            return profileOption.map(profiles.get()::named);
+        if (profileName().isPresent()) {
+            return profileName().map(profiles.get()::named);
         }
         return namesAddress() ? Optional.empty() : profiles.get().inUse();
+    }
+
+    public boolean readsProfiles() {
+        return profileOption.isPresent() || !namesAddress();
+    }
+
+    /** That profile, if the command line does not show it. */
+    public Optional<Profile> unnamedProfile() {
+        return profileOption.isPresent() ? Optional.empty() : profile();
+    }
+
+    private Optional<String> profileName() {
+        if (profileOption.isPresent() || bootstrapOption.isPresent()) {
+            return profileOption;
+        }
+        Optional<String> name = profileVariable(environment);
+        if (name.isPresent() && namesAddress()) {
+            // Either may be left over in the shell, so a guess could change the wrong cluster.
+            throw new CliFailure(
+                    CliFailure.USAGE,
+                    "LOGRAFT_PROFILE and LOGRAFT_BOOTSTRAP are both set; unset one, or pass --profile or --bootstrap");
+        }
+        return name;
     }
 
     private boolean namesAddress() {
@@ -76,6 +105,12 @@ public record ClusterChoice(
         String profile = profileOption
                 .map(name -> " --profile " + TerminalText.shellWord(name))
                 .orElse("");
+        if (profileOption.isEmpty() && profileVariable(environment).isPresent()) {
+            return bootstrapOption
+                    .map(address -> " --bootstrap " + TerminalText.shellWord(address))
+                    .orElseGet(() ->
+                            " --profile " + TerminalText.shellWord(profileName().orElseThrow()));
+        }
         ClusterChoice withoutAddress =
                 new ClusterChoice(Optional.empty(), securityOption, profileOption, environment, profiles);
         return withoutAddress.bootstrap().equals(bootstrap())
@@ -85,6 +120,9 @@ public record ClusterChoice(
 
     /** Whether a command that names no cluster asks this broker of this machine. */
     public boolean isUsual(String localAddress) {
+        if (profileVariable(environment).isPresent()) {
+            return false;
+        }
         String usual = new ClusterChoice(Optional.empty(), Optional.empty(), Optional.empty(), environment, profiles)
                 .bootstrap();
         return List.of(usual.replace("localhost:", "127.0.0.1:").split(",", -1)).contains(localAddress);

@@ -1,7 +1,11 @@
 package io.lograft.cli;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -9,14 +13,45 @@ import java.util.regex.Pattern;
  * options are for Kafka's JVM, and may name agents and classes that are not here.
  */
 public final class KafkaOptions {
+    private static final String VARIABLE = "KAFKA_OPTS";
+    private static final String JAAS_FILE = "java.security.auth.login.config";
+    private static final Pattern OPTION_NAME = Pattern.compile("(?<![^\\s\"'])-[^\\s=\"']+");
     private static final Pattern ABOUT_SIGNING_IN = Pattern.compile(
-            "(?<!\\S)-D(java\\.security\\.auth\\.login\\.config|(?:java|sun)\\.security\\.krb5\\.[\\w.]+)=(\\S+)");
+            "(?<![^\\s\"'])-D(java\\.security\\.auth\\.login\\.config|(?:java|sun)\\.security\\.krb5\\.[\\w.]+)=[\"']?([^\\s\"']+)");
 
     private KafkaOptions() {}
 
     /** Sets them as system properties, unless the JVM was started with them. */
-    public static void apply(Map<String, String> environment) {
-        properties(environment.getOrDefault("KAFKA_OPTS", "")).forEach(System.getProperties()::putIfAbsent);
+    public static void applyToCommand(Map<String, String> environment) {
+        properties(environment.getOrDefault(VARIABLE, "")).forEach(System.getProperties()::putIfAbsent);
+    }
+
+    /** The same without the JAAS file, which a broker does not read. */
+    public static void applyToBroker(Map<String, String> environment) {
+        Map<String, String> properties = properties(environment.getOrDefault(VARIABLE, ""));
+        properties.remove(JAAS_FILE);
+        properties.forEach(System.getProperties()::putIfAbsent);
+    }
+
+    /** Names the other options without their values, which may be passwords. */
+    public static List<String> notesOfCommand(Map<String, String> environment) {
+        String rest =
+                ABOUT_SIGNING_IN.matcher(environment.getOrDefault(VARIABLE, "")).replaceAll("");
+        List<String> names =
+                OPTION_NAME.matcher(rest).results().map(MatchResult::group).toList();
+        return names.isEmpty()
+                ? List.of()
+                : List.of("ignored in KAFKA_OPTS: " + String.join(", ", names)
+                        + "; options for Lograft's JVM go into LOGRAFT_JAVA_OPTS");
+    }
+
+    public static List<String> notesOfBroker(Map<String, String> environment) {
+        List<String> notes = new ArrayList<>(notesOfCommand(environment));
+        Optional.ofNullable(properties(environment.getOrDefault(VARIABLE, "")).get(JAAS_FILE))
+                .ifPresent(file -> notes.add(
+                        "the JAAS file of KAFKA_OPTS is not read; for its users, run \"lograft security user import "
+                                + file + "\""));
+        return notes;
     }
 
     static Map<String, String> properties(String options) {

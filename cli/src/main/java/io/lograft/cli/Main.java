@@ -10,6 +10,7 @@ import io.lograft.cli.log.LogCommand;
 import io.lograft.cli.migration.KafkaCommand;
 import io.lograft.cli.mirror.MirrorCommand;
 import io.lograft.cli.perf.PerfCommand;
+import io.lograft.cli.profile.ConnectionNotes;
 import io.lograft.cli.profile.ProfileCommand;
 import io.lograft.cli.profile.ProfileStore;
 import io.lograft.cli.queue.QueueCommands;
@@ -93,7 +94,8 @@ public final class Main implements Callable<Integer> {
             names = "--profile",
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            description = "The profile with the cluster's address and credentials. The variables are then ignored.")
+            description =
+                    "The profile with the cluster's address and credentials. The variables are then ignored. Default: $LOGRAFT_PROFILE.")
     private String profile;
 
     @Option(
@@ -111,6 +113,7 @@ public final class Main implements Callable<Integer> {
     private final ResultStream out;
     private final PrintStream err;
     private final GracefulExit end;
+    private final ConnectionNotes notes = new ConnectionNotes();
     private Optional<Credentials> credentials = Optional.empty();
     private ToolFormat tool = ToolFormat.NONE;
 
@@ -153,6 +156,7 @@ public final class Main implements Callable<Integer> {
 
     public static void main(String[] args) {
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
+        KafkaOptions.applyToCommand(System.getenv());
         System.exit(run(args, System.getenv(), ResultStream.standard(), err));
     }
 
@@ -279,6 +283,10 @@ public final class Main implements Callable<Integer> {
 
     /** The brokers of one of Kafka's tools that names none. */
     public static String usualBootstrap(Map<String, String> environment) {
+        if (ClusterChoice.profileVariable(environment).isPresent()) {
+            throw new CliFailure(
+                    CliFailure.USAGE, "Kafka's commands do not read LOGRAFT_PROFILE; pass --bootstrap-server");
+        }
         return ClusterChoice.bootstrapVariable(environment).orElse(ClusterChoice.USUAL_BOOTSTRAP);
     }
 
@@ -286,12 +294,20 @@ public final class Main implements Callable<Integer> {
         // Kafka's tools bring their own credentials, which are not for the cluster of a profile.
         ProfileStore profiles = new ProfileStore(credentials.isPresent() ? Map.of() : environment);
         ClusterChoice choice = new ClusterChoice(
-                Optional.ofNullable(bootstrap),
+                Optional.ofNullable(bootstrap).or(() -> credentials.map(ofTool -> usualBootstrap(environment))),
                 Optional.ofNullable(security),
                 Optional.ofNullable(profile),
                 environment,
                 profiles::read);
-        return new CliContext(choice, credentials, format, tool, out, err, end);
+        return new CliContext(
+                choice,
+                credentials,
+                format,
+                tool,
+                out,
+                err,
+                end,
+                context -> notes.tell(context, spec.commandLine().getParseResult()));
     }
 
     private static int onWrongUsage(ParameterException e, String[] args) {

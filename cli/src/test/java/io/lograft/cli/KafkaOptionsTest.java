@@ -13,4 +13,16 @@ class KafkaOptionsTest {
                 .isEqualTo(Map.of(
                         "java.security.krb5.conf", "/etc/a.conf", "java.security.auth.login.config", "jaas.conf"));
     }
+
+    @Test
+    void theOthersAreNamedWithoutTheirValues() {
+        Map<String, String> environment = Map.of(
+                "KAFKA_OPTS",
+                "'-Djava.security.krb5.conf=a -Dpassword=secret -Djava.security.auth.login.config=jaas.conf'");
+
+        assertThat(KafkaOptions.notesOfBroker(environment))
+                .satisfiesExactly(
+                        note -> assertThat(note).startsWith("ignored in KAFKA_OPTS: -Dpassword; "),
+                        note -> assertThat(note).endsWith("user import jaas.conf\""));
+    }
 }

@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -183,7 +184,7 @@ public final class BrokerMain {
             err.println("error: USAGE: " + e.getMessage());
             return 1;
         }
-        KafkaOptions.apply(System.getenv());
+
         KafkaServerFile file = KafkaServerFile.read(kafka.file(), kafka.overrides(), OwnMachine.real());
         ConfigReading reading = ConfigLoader.read(file, environment);
         Map<String, String> read = new TreeMap<>(reading.changes());
@@ -202,6 +203,7 @@ public final class BrokerMain {
 
     private int start(BrokerArguments arguments, ConfigReading reading, Return when)
             throws ConfigException, IOException, InterruptedException {
+        KafkaOptions.applyToBroker(environment);
         BrokerConfig config = reading.config();
         DirectoryLayout directories = new DirectoryLayout(config);
         OpenListeners listeners = new OpenListeners(config);
@@ -215,7 +217,7 @@ public final class BrokerMain {
                             + config.storage().directories().get(0));
         }
         if (arguments.isDaemon()) {
-            reading.notes().forEach(note -> err.println("note: " + note));
+            notes(reading).forEach(note -> err.println("note: " + note));
             return new BackgroundStart(config, directories.outputFile(), when, out, err).run(arguments);
         }
         LoggingSettings.OF_PROCESS.use(
@@ -226,7 +228,7 @@ public final class BrokerMain {
     }
 
     /** Logs the facts that an operator looks for first. */
-    private static void tell(ConfigReading reading) {
+    private void tell(ConfigReading reading) {
         BrokerConfig config = reading.config();
         String changes = reading.changes().entrySet().stream()
                 .map(change -> change.getKey() + "=" + change.getValue())
@@ -239,7 +241,11 @@ public final class BrokerMain {
                 changes.isEmpty() ? "none" : changes);
         log.info(
                 "{}", Resources.ofThisProcess(config.network().threadsPerPool()).describe());
-        reading.notes().forEach(log::warn);
+        notes(reading).forEach(log::warn);
+    }
+
+    private Stream<String> notes(ConfigReading reading) {
+        return Stream.concat(reading.notes().stream(), KafkaOptions.notesOfBroker(environment).stream());
     }
 
     /** Not a field: how a broker logs is settled in {@link #main}, after this class is there. */

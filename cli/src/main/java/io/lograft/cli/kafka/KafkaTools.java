@@ -100,7 +100,7 @@ public final class KafkaTools {
     /** The first argument is the name of the tool, as {@code kafka-topics.sh}. */
     public static void main(String[] args) {
         System.setProperty(LoggingSetup.KAFKA_TOOL_PROPERTY, "true");
-        KafkaOptions.apply(System.getenv());
+        KafkaOptions.applyToCommand(System.getenv());
         PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         System.exit(run(Arrays.asList(args), System.getenv(), ResultStream.standard(), err));
     }
@@ -137,6 +137,7 @@ public final class KafkaTools {
         int status = DONE;
         try {
             Translation translation = translate(tool, arguments, new Lookups());
+            KafkaOptions.notesOfCommand(environment).forEach(note -> err.println("note: " + note));
             translation.line().notes().forEach(note -> err.println("note: " + note));
             status = run(translation);
             out.deliver();

@@ -40,7 +40,9 @@ public final class ProfileCommand extends NounCommand {
         @Override
         public final Integer call() throws IOException {
             CliContext context = CliContext.of(spec);
-            context.print(run(context, new ProfileStore(context.environment())));
+            ProfileStore store = new ProfileStore(context.environment());
+            store.note().ifPresent(context.err()::println);
+            context.print(run(context, store));
             return 0;
         }
 
@@ -97,7 +99,7 @@ public final class ProfileCommand extends NounCommand {
             description = "Choose the profile for commands that name no cluster.",
             footer = {
                 "",
-                "--profile, --bootstrap and LOGRAFT_BOOTSTRAP still come first.",
+                "--profile, --bootstrap, LOGRAFT_PROFILE and LOGRAFT_BOOTSTRAP still come first.",
                 "",
                 "Examples:",
                 "  lograft profile use prod",
@@ -167,6 +169,9 @@ public final class ProfileCommand extends NounCommand {
     }
 
     private static void noteVariable(CliContext context) {
+        ClusterChoice.profileVariable(context.environment())
+                .ifPresent(name -> context.err()
+                        .println("note: LOGRAFT_PROFILE is set, so commands without --profile use " + name));
         ClusterChoice.bootstrapVariable(context.environment())
                 .ifPresent(address -> context.err()
                         .println("note: LOGRAFT_BOOTSTRAP is set, so commands without --profile ask " + address));

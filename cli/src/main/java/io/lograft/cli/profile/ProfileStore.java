@@ -1,5 +1,6 @@
 package io.lograft.cli.profile;
 
+import io.lograft.broker.app.config.WrittenValue;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.OwnerFile;
@@ -12,10 +13,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * The file {@code lograft/profiles.properties} below {@code $XDG_CONFIG_HOME} or {@code $HOME/.config}. Only its owner
@@ -31,11 +39,15 @@ public final class ProfileStore {
     private static final String BOOTSTRAP = ".bootstrap";
     private static final String SECURITY = ".security";
     private static final String USE = "use";
+    /** A comment, or a line with those that backslashes join to it. */
+    private static final Pattern LOGICAL_LINE = Pattern.compile("(?m)^(?:\\h*[#!].*|(?:\\\\\\R|\\\\.|.)*+)");
 
     private final Optional<Path> file;
+    private final WrittenValue written;
 
     /** The environment alone says where the file is. Without either variable there are no profiles. */
     public ProfileStore(Map<String, String> environment) {
+        written = new WrittenValue(environment, path -> Files.exists(Path.of(path)));
         file = directory(environment, "XDG_CONFIG_HOME")
                 .or(() -> directory(environment, "HOME").map(home -> home.resolve(".config")))
                 .map(config -> config.resolve("lograft").resolve("profiles.properties"));
@@ -47,11 +59,25 @@ public final class ProfileStore {
 
     /** A home that this user may not enter, as after {@code sudo -u}, has no profiles. */
     public Profiles read() {
+        return fromText(text -> parse(SettingsText.properties(text)));
+    }
+
+    /** Names the keys that have no effect. */
+    Optional<String> note() {
+        Set<String> unknown = new TreeSet<>(fromText(SettingsText::properties).keySet());
+        unknown.remove(USE);
+        read().byName().keySet().forEach(name -> unknown.removeAll(List.of(name + BOOTSTRAP, name + SECURITY)));
+        return file.filter(any -> !unknown.isEmpty())
+                .map(path -> "note: ignored in " + path + ": " + String.join(", ", unknown)
+                        + "; a profile has the key NAME.bootstrap, and perhaps NAME.security");
+    }
+
+    private <T> T fromText(Function<String, T> reader) {
         if (file.filter(Files::exists).isEmpty()) {
-            return Profiles.NONE;
+            return reader.apply("");
         }
         try {
-            return parse(SettingsText.properties(text(file.get())));
+            return reader.apply(text(file.get()));
         } catch (IOException e) {
             throw new CliFailure("STORAGE_ERROR", file.get() + " cannot be read: " + FileTrouble.text(e));
         } catch (IllegalArgumentException | CliFailure e) {
@@ -69,8 +95,10 @@ public final class ProfileStore {
                 target.resolveSibling("profiles.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
             Profiles before = read();
+            String edited = edited(fromText(text -> text), properties(before), properties(change.apply(before)));
             // A link into a repository of configuration files stays a link.
-            OwnerFile.write(Files.exists(target) ? target.toRealPath() : target, content(change.apply(before)));
+            OwnerFile.write(
+                    Files.exists(target) ? target.toRealPath() : target, edited.getBytes(StandardCharsets.UTF_8));
             return before;
         }
     }
@@ -83,34 +111,53 @@ public final class ProfileStore {
         }
     }
 
-    private static Profiles parse(Map<String, String> properties) {
+    private Profiles parse(Map<String, String> properties) {
         Profiles profiles = Profiles.NONE;
         for (String key : properties.keySet()) {
             if (key.endsWith(BOOTSTRAP)) {
                 String name = key.substring(0, key.length() - BOOTSTRAP.length());
                 profiles = profiles.with(new Profile(
                         name,
-                        value(properties, key).orElseThrow(),
-                        value(properties, name + SECURITY).map(Path::of)));
+                        value(properties, key).orElseThrow(() -> new IllegalArgumentException(key + " has no value")),
+                        Optional.ofNullable(properties.get(name + SECURITY))
+                                .filter(text -> !WrittenValue.plain(text).isEmpty())
+                                .map(text -> Path.of(written.paths(text.strip())))));
             }
         }
         return profiles.using(value(properties, USE));
     }
 
-    /** A person who edits the file may leave a space behind a value, or put it in quotes. */
     private static Optional<String> value(Map<String, String> properties, String key) {
-        return Optional.ofNullable(properties.get(key)).map(text -> text.strip().replaceFirst("^\"(.*)\"$", "$1"));
+        return Optional.ofNullable(properties.get(key)).map(WrittenValue::plain).filter(text -> !text.isEmpty());
     }
 
-    private static byte[] content(Profiles profiles) throws IOException {
+    private static Properties properties(Profiles profiles) {
         Properties properties = new Properties();
         profiles.byName().forEach((name, profile) -> {
             properties.setProperty(name + BOOTSTRAP, profile.bootstrap());
             profile.security().ifPresent(files -> properties.setProperty(name + SECURITY, files.toString()));
         });
         profiles.inUse().ifPresent(profile -> properties.setProperty(USE, profile.name()));
-        StringWriter text = new StringWriter();
-        properties.store(text, "Written by lograft profile");
-        return text.toString().getBytes(StandardCharsets.UTF_8);
+        return properties;
+    }
+
+    /** Replaces only the lines whose values change, so that all else stays as a person wrote it. */
+    private static String edited(String text, Properties before, Properties after) throws IOException {
+        StringBuilder edited = new StringBuilder();
+        LOGICAL_LINE
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .filter(line -> SettingsText.properties(line).keySet().stream()
+                        .allMatch(key -> Objects.equals(before.get(key), after.get(key))))
+                .forEach(line -> edited.append(line).append('\n'));
+        after.entrySet().removeIf(entry -> entry.getValue().equals(before.get(entry.getKey())));
+        StringWriter added = new StringWriter();
+        after.store(added, null);
+        added.toString()
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .forEach(line -> edited.append(line).append('\n'));
+        return edited.toString();
     }
 }

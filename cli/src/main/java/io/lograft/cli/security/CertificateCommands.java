@@ -139,6 +139,7 @@ public final class CertificateCommands {
             SecurityDirectory directory = issue.directory(context);
             if (step == null) {
                 tell("written", directory.renew(issue.validity(), keepsKeys), COPY + ".");
+                directory.authorityExpiryNotes(Instant.now()).forEach(context.err()::println);
                 return;
             }
             switch (step) {
@@ -178,7 +179,7 @@ public final class CertificateCommands {
         }
 
         @Override
-        void run(CliContext context) {
+        void run(CliContext context) throws IOException {
             list(
                     access().protection().stream()
                             .map(broker -> new Protected(
@@ -198,6 +199,7 @@ public final class CertificateCommands {
                     "ANONYMOUS CLIENTS",
                     "WITHOUT TLS",
                     "NOTE");
+            noteExpiringCertificates(context);
         }
     }
 }

@@ -20,6 +20,13 @@ final class KafkaUsers {
     /** Bitnami's chart has the second kind in its ConfigMap, the same in every installation. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{.*}|^(\\w+-)?password-placeholder(-[0-9]+)?$");
 
+    private static final Pattern COMPOSE_FILE = Pattern.compile("(?m)^(services|configs):");
+    /** A JAAS file within a Compose file, as the content of a config or in a command. */
+    private static final Pattern EMBEDDED_SECTION = Pattern.compile(
+            "(?m)^\\h*\\w[\\w.-]*\\s*\\{(?=[^}]*LoginModule)(?:\"(?:[^\"\\\\]|\\\\.)*+\"|\\$\\{[^}]*}|[^}])*+}\\s*;?");
+
+    private static final Pattern USER_OPTION = Pattern.compile("(?<=\\s)user_([^\\s=]+)\\s*=\\s*\\\\?\"");
+    private static final Pattern COMMENT = Pattern.compile("(?m)(^|\\s)([#!]|//).*|(?s:/\\*.*?\\*/)");
     private static final Pattern JAAS_SECTION = Pattern.compile("(?m)^\\s*\\w[\\w.-]*\\s*\\{");
 
     private final SortedMap<String, String> passwords = new TreeMap<>();
@@ -29,11 +36,19 @@ final class KafkaUsers {
     /** The passwords by user. Throws IllegalArgumentException, which quotes no password. */
     static SortedMap<String, String> in(String text) {
         KafkaUsers users = new KafkaUsers();
-        if (JAAS_SECTION.matcher(text).find()) {
+        boolean isCompose = COMPOSE_FILE.matcher(text).find();
+        if (!isCompose && JAAS_SECTION.matcher(text).find()) {
             users.addJaas(text);
         } else {
             WrittenSettings.in(text, JaasEntry::isSetting).forEach(users::addJaasSetting);
             users.addBitnamis(lists(text, BITNAMI_USERS), lists(text, BITNAMI_PASSWORDS));
+        }
+        if (isCompose) {
+            EMBEDDED_SECTION
+                    .matcher(text)
+                    .results()
+                    .forEach(section -> users.addJaas(WrittenSettings.asInCompose(section.group())));
+            users.checkNoneIsLeftOut(text);
         }
         if (users.passwords.isEmpty()) {
             throw new IllegalArgumentException(
@@ -42,6 +57,22 @@ final class KafkaUsers {
                             + " \"lograft security user add\"");
         }
         return users.passwords;
+    }
+
+    /** YAML and shells have more ways to write an entry than are read here. */
+    private void checkNoneIsLeftOut(String text) {
+        List<String> missing = USER_OPTION
+                .matcher(COMMENT.matcher(text).replaceAll(" "))
+                .results()
+                .map(option -> option.group(1))
+                .filter(user -> !passwords.containsKey(user))
+                .distinct()
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the users " + String.join(", ", missing)
+                            + " are in no PlainLoginModule that this command can read. Copy the entries that you need into a JAAS file");
+        }
     }
 
     private void addJaas(String text) {

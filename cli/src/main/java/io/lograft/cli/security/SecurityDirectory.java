@@ -1,5 +1,6 @@
 package io.lograft.cli.security;
 
+import io.lograft.broker.access.login.UserCertificates;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.Pem;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ public record SecurityDirectory(Path root) {
     /** Shorter, as these travel further. */
     static final Duration USER_LIFE = Duration.ofDays(90);
 
+    private static final String RENEW = "lograft security renew";
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
     public boolean exists() {
@@ -142,6 +145,42 @@ public record SecurityDirectory(Path root) {
     List<Path> dropAuthority() throws IOException {
         demand(!isNextWaiting(), "the new CA has signed nothing yet; run --ca switch first");
         return spread(List.of(issuer().authority().certificate()));
+    }
+
+    /** Names the certificate with which a command signs in, if it expires soon. A user's directory has one too. */
+    public List<String> ownExpiryNotes(Instant now) throws IOException {
+        return expiryNotes(List.of(new HolderFiles(root), admin()), now, RENEW);
+    }
+
+    /** The same for the certificates that were issued here. Brokers know only those of the users who come. */
+    List<String> issuedExpiryNotes(Instant now) throws IOException {
+        return Files.exists(authority().key())
+                ? expiryNotes(
+                        holders().stream()
+                                .filter(holder -> !holder.equals(admin()))
+                                .toList(),
+                        now,
+                        RENEW)
+                : List.of();
+    }
+
+    List<String> authorityExpiryNotes(Instant now) throws IOException {
+        return expiryNotes(List.of(authority()), now, RENEW + " --ca begin");
+    }
+
+    private static List<String> expiryNotes(List<HolderFiles> holders, Instant now, String remedy) throws IOException {
+        List<String> notes = new ArrayList<>();
+        for (HolderFiles holder : holders) {
+            if (Files.isReadable(holder.certificate())) {
+                X509Certificate certificate =
+                        Pem.certificates(holder.certificate()).getFirst();
+                if (UserCertificates.expiresSoon(certificate, now)) {
+                    notes.add("note: " + holder.certificate() + " is valid only until "
+                            + certificate.getNotAfter().toInstant() + " (" + remedy + ")");
+                }
+            }
+        }
+        return notes;
     }
 
     private List<Path> spread(List<X509Certificate> authorities) throws IOException {

@@ -9,6 +9,7 @@ import io.lograft.cli.Table;
 import io.lograft.client.Access;
 import io.lograft.client.Lograft;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,6 +97,14 @@ abstract class SecurityVerb implements Callable<Integer> {
         rows.forEach(row -> table.row(
                 Json.fields(row).stream().map(field -> cell(field.value())).toArray()));
         context.print(Result.of(rows, table));
+    }
+
+    static void noteExpiringCertificates(CliContext context) throws IOException {
+        if (context.security().isPresent()) {
+            new SecurityDirectory(context.security().get())
+                    .issuedExpiryNotes(Instant.now())
+                    .forEach(context.err()::println);
+        }
     }
 
     private static String cell(Object value) {

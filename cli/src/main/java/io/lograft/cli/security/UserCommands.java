@@ -159,8 +159,9 @@ final class UserCommands extends NounCommand {
             footer = {"", "Example:", "  lograft security user list"})
     static final class Listing extends SecurityVerb {
         @Override
-        void run(CliContext context) {
+        void run(CliContext context) throws IOException {
             list(AccessJson.users(access().entries()), "USER", "PASSWORD", "ROLES", "RULES", "BLOCKED");
+            noteExpiringCertificates(context);
         }
     }
 

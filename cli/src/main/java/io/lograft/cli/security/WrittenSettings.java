@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
  * once.
  */
 final class WrittenSettings {
-    private static final Pattern VARIABLE = Pattern.compile("\\s*(export\\s+)?(KAFKA_\\w+)\\s*=\\s*(.*)");
-    private static final Pattern LIST_ITEM = Pattern.compile("\\s*-\\s+(['\"]?(KAFKA_\\w+)=.*)");
-    private static final Pattern MAP_ENTRY = Pattern.compile("\\s*(['\"]?)(KAFKA_\\w+)\\1\\s*:(?:\\s+|$)(.*)");
+    private static final Pattern VARIABLE = Pattern.compile("\\s*(export\\s+)?(KAFKA_[\\w.-]+)\\s*=\\s*(.*)");
+    private static final Pattern LIST_ITEM = Pattern.compile("\\s*-\\s+(['\"]?(KAFKA_[\\w.-]+)=.*)");
+    private static final Pattern MAP_ENTRY = Pattern.compile("\\s*(['\"]?)(KAFKA_[\\w.-]+)\\1\\s*:(?:\\s+|$)(.*)");
 
     private static final String COMMENT = "(?:\\s+#.*)?";
     private static final Pattern BLOCK = Pattern.compile("[|>][+\\-0-9]*" + COMMENT);
@@ -114,6 +114,10 @@ final class WrittenSettings {
             }
         }
         String value = isBlock ? joined(parts) : scalar(name, joined(parts));
+        return asInCompose(value);
+    }
+
+    static String asInCompose(String value) {
         return COMPOSE_DOLLAR.matcher(value).replaceAll(found -> found.group(1) == null ? "\\$" : "\\${$1}");
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -136,6 +137,42 @@ class ProfileCommandTest {
         Files.writeString(file, "\ufeffshop.bootstrap = \"localhost:1\"\r\nuse=shop \r\n", Charset.forName(charset));
 
         assertThat(succeeds("profile list")).containsPattern("(?m)^shop +yes +localhost:1");
+    }
+
+    @Test
+    void theVariableChoosesTheProfileAndAChangeNamesIt() {
+        try (FakeCluster prod = new FakeCluster(1);
+                FakeCluster staging = new FakeCluster(1)) {
+            prod.createTopic("orders", 1);
+            staging.createTopic("samples", 1);
+            succeeds("profile create prod -b " + prod.bootstrap());
+            succeeds("profile create staging -b " + staging.bootstrap());
+            succeeds("profile use prod");
+            environment.put("LOGRAFT_PROFILE", "staging");
+
+            assertThat(succeeds("topic list")).contains("samples");
+            assertThat(err).isEmpty();
+            fails("topic delete orders", "note: using profile staging (" + staging.bootstrap());
+            assertThat(succeeds("topic list -b " + prod.bootstrap())).contains("orders");
+
+            environment.put("LOGRAFT_BOOTSTRAP", prod.bootstrap());
+            fails("topic list", "are both set");
+        }
+    }
+
+    @Test
+    void linesThatAPersonWroteAreUnderstoodOrNamedAndStay() throws IOException {
+        String lines =
+                "# Ours\na.bootstrap=localhost:1,\\\n  localhost:2 # old\n\na.security=~/files\ndev.bootstrap.servers=localhost:3\n";
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, lines);
+
+        succeeds("profile use a");
+
+        assertThat(err).contains("ignored", "dev.bootstrap.servers");
+        assertThat(file).hasContent(lines + "use=a\n");
+        assertThat(new ProfileStore(environment).read().inUse())
+                .contains(new Profile("a", "localhost:1,localhost:2", Optional.of(home.resolve("files"))));
     }
 
     private String succeeds(String line) {

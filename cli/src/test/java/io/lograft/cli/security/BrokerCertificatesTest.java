@@ -24,9 +24,11 @@ import java.security.KeyPair;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -255,5 +257,40 @@ class BrokerCertificatesTest {
         assertThat(certificates.note()).contains("expires within 29 days");
         clock.pass(Duration.ofDays(30).toMillis());
         assertThat(certificates.note()).contains("has expired");
+    }
+
+    @Test
+    void aUserIsNamedFromThirtyDaysAheadUntilTheRenewal() throws Exception {
+        TlsFiles.Own alice =
+                files.issuer().user("alice", Issuer.newKeys(), Issuer.Validity.lasting(SecurityDirectory.USER_LIFE));
+        new HolderFiles(files.user("alice")).hold(alice);
+        clock.pass(Duration.ofDays(59).toMillis());
+        userOf(alice);
+        assertThat(certificates.users().note()).isEmpty();
+
+        clock.pass(Duration.ofDays(2).toMillis());
+        userOf(alice);
+        Instant now = Instant.ofEpochMilli(clock.wallMs());
+        assertThat(certificates.users().note())
+                .contains("alice at " + alice.certificate().getNotAfter().toInstant());
+        assertThat(files.issuedExpiryNotes(now)).anyMatch(note -> note.contains("users/alice"));
+        assertThat(new SecurityDirectory(files.user("alice")).ownExpiryNotes(now))
+                .hasSize(1);
+
+        userOf(files.issuer().user("alice", Issuer.newKeys(), YEAR));
+        assertThat(certificates.users().names()).isEmpty();
+    }
+
+    @Test
+    void anExpiringAuthorityNeedsARotation() throws Exception {
+        files.renew(Optional.of(Duration.ofDays(4_000)), false);
+        certificates.look();
+        clock.pass(Duration.ofDays(3_640).toMillis());
+
+        assertThat(certificates.note()).startsWith("the CA ").contains("--ca begin");
+        assertThat(files.authorityExpiryNotes(Instant.ofEpochMilli(clock.wallMs())))
+                .singleElement()
+                .asString()
+                .contains("--ca begin");
     }
 }

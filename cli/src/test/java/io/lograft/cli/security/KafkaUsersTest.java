@@ -11,6 +11,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaUsersTest {
     @Test
+    void noUserOfAComposeFileIsLeftOutInSilence() {
+        String file = """
+    configs:
+      jaas:
+        content: |
+          KafkaServer {
+            org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="a};$$";
+          };
+    services:
+      kafka:
+        environment:
+          KAFKA_LISTENER_NAME_OUT-SIDE_PLAIN_SASL_JAAS_CONFIG: org.apache.kafka.common.security.plain.PlainLoginModule required user_bob="b";
+    """;
+
+        assertThat(KafkaUsers.in(file)).isEqualTo(Map.of("ann", "a};$", "bob", "b"));
+        assertThatThrownBy(() -> KafkaUsers.in(file + "    command: echo 'PlainLoginModule required user_eve=\"e\";'"))
+                .hasMessageStartingWith("the users eve ");
+    }
+
+    @Test
     void aJaasFileGivesTheUsersOfPlainOnly() {
         assertThat(KafkaUsers.in("""
                         // user_old="gone"

@@ -119,6 +119,7 @@ class PlantedTroublesTest {
                         "BrokerSick",
                         "CertificateAboutToExpire",
                         "CertificateExpiring",
+                        "UserCertificateExpiring",
                         "ClientThrottled",
                         "LeaderUnreachable",
                         "MirrorBehind",
@@ -197,12 +198,13 @@ class PlantedTroublesTest {
         assertThat(documented)
                 .containsAll(names)
                 .filteredOn(name -> !names.contains(name))
-                .as("metrics that need a mirror, schema validation or SASL")
+                .as("metrics that need a mirror, schema validation or security")
                 .containsExactlyInAnyOrder(
                         "lograft_mirror_failed_partitions",
                         "lograft_mirror_lag_records",
                         "lograft_mirror_lag_seconds",
                         "lograft_sasl_plaintext_connections",
+                        "lograft_user_certificate_expiry_seconds",
                         "lograft_schema_invalid_records");
         prometheus.finds("sum(lograft_topic_produced_records_total{topic='orders'}) == 5");
         String dashboard = Files.readString(Shell.ROOT.resolve("config/grafana/dashboards/lograft.json"));

@@ -548,6 +548,12 @@ public enum Metric {
             "lograft_certificate_expiry_seconds",
             "The time until the broker's certificate or its CA expires. It is infinite if there is no "
                     + "certificate."),
+    USER_CERTIFICATE_LIFE(
+            Section.SECURITY,
+            Type.GAUGE,
+            "lograft_user_certificate_expiry_seconds",
+            "The time until a user's certificate expires, if that is soon. It is infinite after a renewal. The first 200 such users are shown.",
+            "user"),
     RELOAD_FAILURES(
             Section.SECURITY,
             Type.COUNTER,

@@ -37,6 +37,7 @@ public final class ConfigLoader {
     private static final Set<String> OTHER_VARIABLES = Set.of(
             "LOGRAFT_BOOTSTRAP",
             "LOGRAFT_SECURITY",
+            "LOGRAFT_PROFILE",
             "LOGRAFT_RACK",
             "LOGRAFT_HOME",
             "LOGRAFT_VERSION",
@@ -274,6 +275,7 @@ public final class ConfigLoader {
         if (!passedOver.isEmpty()) {
             notes.add("ignored, because Lograft does not need these Kafka settings: " + String.join(", ", passedOver));
         }
+        KafkaVariables.noteOnOthers(environment).ifPresent(notes::add);
         BrokerConfig config = new ConfigAssembly(new ConfigValues(settings), isPlaintextMeant).build();
         if (config.metadata().voters().size() % 2 == 0) {
             notes.add("an even number of voters survives no more failures than one voter fewer");

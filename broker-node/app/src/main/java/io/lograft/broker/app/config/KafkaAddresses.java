@@ -333,11 +333,19 @@ final class KafkaAddresses {
             throw new IllegalArgumentException(
                     "zookeeper.connect names another machine, but Lograft does not use ZooKeeper"
                             + " to find brokers; write controller.quorum.voters=" + self
-                            + "@HOST:9093 instead, with one, three"
+                            + "@HOST:" + unusedPort() + " instead, with one, three"
                             + " or five brokers, the same line in each file");
         }
         boolean isSelf = past.hasMetadata() || (!past.isMember() && !machine.isTaken(GRPC_PORT));
         return new VoterAddress(isSelf ? self : MetadataConfig.UNKNOWN_VOTER, host, GRPC_PORT + 1, GRPC_PORT);
+    }
+
+    /** The usual port of Kafka's controllers, or the next one at which no client is served. */
+    private int unusedPort() {
+        return IntStream.iterate(9093, port -> port + 1)
+                .filter(port -> clients.values().stream().noneMatch(client -> client.port() == port))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The first one behind those of the voters, with the two that follow it. */

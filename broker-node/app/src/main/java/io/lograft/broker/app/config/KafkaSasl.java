@@ -138,14 +138,20 @@ final class KafkaSasl {
                     "GSSAPI needs one keytab with the principals of all listeners, and Lograft reads no JAAS file; set %s"
                             + " to the keyTab of the entry KafkaServer, or leave GSSAPI out of " + ENABLED);
         }
-        agree(
-                KERBEROS_SERVICE,
-                listeners,
-                listener -> lines.takeFor(listener, KERBEROS_SERVICE.key())
-                        .or(() -> kerberosOption(listener, "serviceName"))
-                        .or(() -> kerberosOption(listener, "principal").map(name -> name.replaceFirst("[/@].*", ""))));
+        agree(KERBEROS_SERVICE, listeners, this::service);
         agree(KERBEROS_RULES, listeners, listener -> lines.takeFor(listener, KERBEROS_RULES.key()));
         listeners.forEach(this::checkSessionLimit);
+    }
+
+    /** Kafka accepts tickets for its principal. It needs the service's name only to call other brokers. */
+    private Optional<String> service(String listener) {
+        Optional<String> named = lines.takeFor(listener, KERBEROS_SERVICE.key());
+        return kerberosOption(listener, "principal")
+                .filter(name -> name.contains("/"))
+                .or(() -> named)
+                .or(() -> kerberosOption(listener, "serviceName"))
+                .or(() -> kerberosOption(listener, "principal"))
+                .map(name -> name.replaceFirst("[/@].*", ""));
     }
 
     /** By this limit, Kafka ends the connections of a principal that the KDC has disabled. */

@@ -39,7 +39,8 @@ final class KafkaSecurity {
 
     private static final String STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String OPEN_WITHOUT_ACL = "allow.everyone.if.no.acl.found";
-    private static final String ALLOW_ALL = "\"lograft security grant '*' all 'topic:*' --group '*'\"";
+    private static final String ALLOW_ALL =
+            "\"lograft security grant '*' all 'topic:*' --group '*' --transactional-id '*'\"";
     private static final String CERTIFICATES = "brokers know each other by certificates; run \"lograft security init\","
             + " and set %s to this broker's directory (docs/operations/sasl.md)";
 

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /**
  * The settings in the variables of Kafka's images, {@code KAFKA_NUM_PARTITIONS} or {@code KAFKA_CFG_NUM_PARTITIONS}.
  * They mean what they mean in a {@link KafkaServerFile}, and fill in what Lograft's own sources leave open. A variable
- * that names no setting of a Kafka broker belongs to a tool or a client, and is not read.
+ * that names no setting of a Kafka broker belongs to a tool or a client, and is only named in a note.
  *
  * <p>Versions up to 0.2.0 ignored them. So that an upgrade changes neither addresses nor retention, a broker with the
  * data of such a version, or with a properties file, reads them only if it is told to. {@code docker/lograft} follows
@@ -36,6 +36,9 @@ record KafkaVariables(
     static final String ORIGIN = "the KAFKA_ variables";
 
     private static final Pattern PREFIX = Pattern.compile("^KAFKA_(CFG_)?");
+    private static final Pattern READ_ELSEWHERE = Pattern.compile("KAFKA_(OPTS|HOME|TLS_\\w+_CLIENT_AUTH)");
+    private static final Set<String> WITHOUT_PREFIX = Set.of(
+            "CLUSTER_ID", "JMX_PORT", "EXTRA_ARGS", "LOG_DIR", "HOSTNAME_COMMAND", "BROKER_ID_COMMAND", "RACK_COMMAND");
     private static final String LISTENERS = NetworkSettingTable.LISTENERS.key();
     private static final String ADVERTISED = NetworkSettingTable.ADVERTISED_LISTENERS.key();
 
@@ -173,18 +176,45 @@ record KafkaVariables(
                     || SERVICE_LINK.matcher(variable + "=" + value).matches()) {
                 return;
             }
-            String name = PREFIX.matcher(variable)
-                    .replaceFirst("")
-                    .toLowerCase(Locale.ROOT)
-                    .replace('_', '.');
-            boolean isKnown = ConfigKeys.ALL.containsKey(name)
-                    || KafkaSettings.find(name, value).isPresent();
+            String name = nameOf(variable);
             boolean isSet = !value.isBlank() || name.equals(RetentionSettingTable.CLEANUP_POLICY.key());
-            if (isKnown && isSet && (variable.startsWith("KAFKA_CFG_") || !kafka.containsKey(name))) {
+            if (isSetting(name, value) && isSet && (variable.startsWith("KAFKA_CFG_") || !kafka.containsKey(name))) {
                 kafka.put(name, value.strip());
             }
         });
         return kafka;
+    }
+
+    private static String nameOf(String variable) {
+        return PREFIX.matcher(variable)
+                .replaceFirst("")
+                .toLowerCase(Locale.ROOT)
+                .replace('_', '.');
+    }
+
+    private static boolean isSetting(String name, String value) {
+        return ConfigKeys.ALL.containsKey(name)
+                || KafkaSettings.find(name, value).isPresent();
+    }
+
+    /** Names the variables that are no settings, but on which a user of Kafka's images or scripts may rely. */
+    static Optional<String> noteOnOthers(Map<String, String> environment) {
+        List<String> names = new ArrayList<>();
+        new TreeMap<>(environment).forEach((variable, value) -> {
+            boolean isOther = variable.startsWith("KAFKA_")
+                    ? !isSetting(nameOf(variable), value)
+                            && !READ_ELSEWHERE.matcher(variable).matches()
+                    : WITHOUT_PREFIX.contains(variable);
+            if (isOther
+                    && !value.isBlank()
+                    && !SERVICE_LINK.matcher(variable + "=" + value).matches()) {
+                names.add(variable);
+            }
+        });
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("these variables are ignored, as they are no settings of a broker: "
+                        + String.join(", ", names));
     }
 
     /** The log directories by Lograft's own sources. */

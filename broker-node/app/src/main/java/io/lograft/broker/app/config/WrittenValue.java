@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * Turns the text that people write behind a key into its value. A properties file knows neither quotes, nor a comment
  * behind a value, nor the {@code ~} and {@code $HOME} of a shell, and most people write them all the same. Pure.
  */
-final class WrittenValue {
+public final class WrittenValue {
     private static final Pattern COMMENT = Pattern.compile("\\s+#.*", Pattern.DOTALL);
     private static final Pattern VARIABLE =
             Pattern.compile("\\$(?:\\{([A-Za-z_][A-Za-z0-9_]*)}|([A-Za-z_][A-Za-z0-9_]*))");
@@ -29,13 +29,13 @@ final class WrittenValue {
      * @param environment for the variables in paths
      * @param exists whether there is a file or directory of this name
      */
-    WrittenValue(Map<String, String> environment, Predicate<String> exists) {
+    public WrittenValue(Map<String, String> environment, Predicate<String> exists) {
         this.environment = environment;
         this.exists = exists;
     }
 
     /** The value without a comment behind it, and without quotes around it. */
-    static String plain(String text) {
+    public static String plain(String text) {
         String value = text.strip();
         boolean isQuoted = !value.isEmpty() && QUOTES.indexOf(value.charAt(0)) >= 0;
         int end = isQuoted ? closing(value) : -1;
@@ -61,7 +61,7 @@ final class WrittenValue {
      * Paths, separated by commas, as they were meant. Where there are directories that are called as it is written
      * literally, they are meant. Throws IllegalArgumentException if the text is ambiguous.
      */
-    String paths(String text) {
+    public String paths(String text) {
         List<String> written =
                 Arrays.stream(text.split(",", -1)).map(String::strip).toList();
         if (written.stream().allMatch(this::isLiteral)) {

@@ -48,8 +48,11 @@ public final class StartFailure {
 
     /** Most files that are denied belong to another user, after one start as root. */
     private static String owner(String file) {
-        String self = System.getProperty("user.name");
         try {
+            String name = System.getProperty("user.name");
+            // A container's user often has only a number.
+            String self =
+                    name.equals("?") ? Files.getOwner(Path.of("/proc/self")).getName() : name;
             String owner = Files.getOwner(Path.of(file)).getName();
             return owner.equals(self) ? "" : ", which belongs to " + owner + " while this process runs as " + self;
         } catch (IOException | UnsupportedOperationException e) {

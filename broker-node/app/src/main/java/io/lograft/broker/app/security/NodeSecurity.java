@@ -12,6 +12,7 @@ import io.lograft.broker.access.SecurityMode;
 import io.lograft.broker.access.login.BrokerCertificates;
 import io.lograft.broker.access.login.Logins;
 import io.lograft.broker.access.login.Tokens;
+import io.lograft.broker.access.login.UserCertificates;
 import io.lograft.broker.api.access.GrpcGate;
 import io.lograft.broker.api.access.SecurityServiceApi;
 import io.lograft.broker.app.config.BrokerConfig;
@@ -48,7 +49,10 @@ import io.lograft.wire.CallHeaders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -64,6 +68,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeSecurity implements AutoCloseable {
     private static final long LOOK_MS = 1_000;
     private static final int LOOP_TASKS_MAX = 20_000;
+    /** Each is a series that stays until the broker restarts. */
+    private static final int METERED_USERS_MAX = 200;
 
     private final BrokerConfig config;
     private final SecurityMode mode;
@@ -81,6 +87,7 @@ public final class NodeSecurity implements AutoCloseable {
     private final GrpcTransport transport;
     private final Visitors visitors;
     private final ProtectionSurvey survey;
+    private final Set<String> meteredUsers = new HashSet<>();
     private final PlaintextPeers plaintextPeers = new PlaintextPeers(Clock.SYSTEM);
 
     /** Reads the certificates; the image is not asked for before {@link #start}. */
@@ -158,11 +165,7 @@ public final class NodeSecurity implements AutoCloseable {
         metrics.register(
                 Metric.RELOAD_FAILURES,
                 () -> certificates.map(BrokerCertificates::reloadFailures).orElse(0.0));
-        metrics.register(
-                Metric.CERTIFICATE_LIFE,
-                () -> certificates
-                        .map(own -> (own.expiry().toEpochMilli() - Clock.SYSTEM.wallMs()) / 1_000.0)
-                        .orElse(Double.POSITIVE_INFINITY));
+        metrics.register(Metric.CERTIFICATE_LIFE, () -> secondsUntil(certificates.map(BrokerCertificates::expiry)));
         loop.execute(() -> look(metrics));
         loop.scheduleEvery(LOOK_MS, () -> look(metrics));
     }
@@ -171,11 +174,25 @@ public final class NodeSecurity implements AutoCloseable {
         gatekeeper.tidy();
         sasl.look(metrics, fileWorker);
         certificates.ifPresent(own -> fileWorker.execute(own::look));
+        certificates.ifPresent(own -> meter(own.users(), metrics));
         if (mode == SecurityMode.REQUIRED && plaintextPeers.shouldAsk()) {
             survey.askEach()
                     .forEach(coming -> coming.thenAccept(answer -> answer.ifPresent(peer -> plaintextPeers.record(
                             peer.getBrokerId(), peer.getMode().equals(SecurityMode.OPTIONAL.word())))));
         }
+    }
+
+    private void meter(UserCertificates users, BrokerMetrics metrics) {
+        for (String user : users.names()) {
+            if (meteredUsers.size() < METERED_USERS_MAX && meteredUsers.add(user)) {
+                metrics.register(Metric.USER_CERTIFICATE_LIFE, user, () -> secondsUntil(users.expiryOf(user)));
+            }
+        }
+    }
+
+    private static double secondsUntil(Optional<Instant> expiry) {
+        return expiry.map(time -> (time.toEpochMilli() - Clock.SYSTEM.wallMs()) / 1_000.0)
+                .orElse(Double.POSITIVE_INFINITY);
     }
 
     /** The caller closes it. */
@@ -271,12 +288,14 @@ public final class NodeSecurity implements AutoCloseable {
 
     /** A note for operators; empty where all is well. */
     public String note() {
-        return Stream.of(
-                        certificates.map(BrokerCertificates::note).orElse(""),
-                        sasl.note(),
-                        mode == SecurityMode.OPTIONAL ? "security.mode=optional keeps the whole cluster open" : "")
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("; "));
+        return joined(
+                certificates.map(BrokerCertificates::note).orElse(""),
+                sasl.note(),
+                mode == SecurityMode.OPTIONAL ? "security.mode=optional keeps the whole cluster open" : "");
+    }
+
+    private static String joined(String... notes) {
+        return Stream.of(notes).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
     }
 
     public BrokerProtection protection() {
@@ -285,7 +304,9 @@ public final class NodeSecurity implements AutoCloseable {
                 .setMode(mode.word())
                 .setCertificateExpiresMs(
                         certificates.map(own -> own.expiry().toEpochMilli()).orElse(0L))
-                .setNote(note())
+                // The health checks show the other notes to anybody, so only this answer names users.
+                .setNote(joined(
+                        note(), certificates.map(own -> own.users().note()).orElse("")))
                 .setUpgradeObstacle(certificates
                         .flatMap(BrokerCertificates::upgradeObstacle)
                         .orElse(""))

@@ -126,6 +126,26 @@ final class KafkaVariablesTest {
                 .hasMessageContaining("log.retention.hours=week from the KAFKA_ variables");
     }
 
+    @Test
+    void variablesWithoutAnEffectAreNamed() throws Exception {
+        ConfigReading reading = read(Map.of(
+                "KAFKA_CREATE_TOPICS",
+                "orders:1:1",
+                "KAFKA_NUM_PARTITONS",
+                "6",
+                "CLUSTER_ID",
+                "a",
+                "KAFKA_SERVICE_HOST",
+                "kafka",
+                "LOGRAFT_PROFILE",
+                "prod"));
+
+        assertThat(reading.notes())
+                .singleElement()
+                .asString()
+                .endsWith(": CLUSTER_ID, KAFKA_CREATE_TOPICS, KAFKA_NUM_PARTITONS");
+    }
+
     private static ConfigReading read(Map<String, String> environment, String... sets) throws ConfigException {
         return ConfigLoader.read(Optional.empty(), environment, List.of(sets));
     }

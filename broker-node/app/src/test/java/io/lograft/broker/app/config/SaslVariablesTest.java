@@ -119,6 +119,18 @@ final class SaslVariablesTest {
         assertThat(secure.notes().getFirst()).contains(listeners, "is ignored", variable);
     }
 
+    @Test
+    void thePrincipalNamesTheServiceAndTheAdviceCoversTransactions() throws Exception {
+        String variables = SECURE + """
+    KAFKA_LISTENERS=SASL_PLAINTEXT://:9092
+    KAFKA_SASL_KERBEROS_SERVICE_NAME=kafka
+    KAFKA_LISTENER_NAME_SASL_PLAINTEXT_GSSAPI_SASL_JAAS_CONFIG=com.sun.security.auth.module.Krb5LoginModule required keyTab="/k" principal="broker/host@SHOP";
+    """;
+
+        assertThat(security(variables + AUTHORIZER).sasl().service()).isEqualTo("broker");
+        assertThatThrownBy(() -> read(variables)).hasMessageContaining("--transactional-id '*'");
+    }
+
     private static SecurityConfig security(String variables) throws ConfigException {
         return read(variables).config().security();
     }

@@ -19,6 +19,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -34,7 +35,10 @@ import org.slf4j.LoggerFactory;
 /** A broker's own certificate, and whom those of others stand for. Safe for use by several threads. */
 public final class BrokerCertificates {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerCertificates.class);
-    private static final Duration SOON = Duration.ofDays(30);
+    /** A connection may stay open for months, in which its certificate comes near its end. */
+    private static final Duration JUDGEMENT_LIFE = Duration.ofHours(1);
+
+    private static final long USERS_LOG_MS = 3_600_000;
     private static final String CHOOSE_NAMES = "Set ssl.principal.mapping.rules on every broker: a rule such as"
             + " RULE:^CN=([^,]+),OU=Lograft,O=Shop$/$1/,DEFAULT keeps common names, and DEFAULT alone chooses whole subjects";
 
@@ -43,10 +47,12 @@ public final class BrokerCertificates {
     private final SubjectNames subjectNames;
     private final Supplier<ClusterImage> image;
     private final Clock clock;
+    private final UserCertificates users = new UserCertificates();
     private final LongAdder reloadFailures = new LongAdder();
     private volatile String reloadTrouble = "";
     private String lastTrouble = "";
     private String loggedNote = "";
+    private long usersQuietUntilMs = Long.MIN_VALUE;
 
     public BrokerCertificates(
             TlsFiles files,
@@ -155,7 +161,9 @@ public final class BrokerCertificates {
             String name = other.isEmpty() && (isSignedByLograft(leaf, now) || keepsCommonNames())
                     ? Certificates.commonName(leaf)
                     : subjectNames.userOf(leaf.getSubjectX500Principal().getName());
-            return new Identity(Names.checkUser(name), Identity.Proof.CERTIFICATE, host);
+            String user = Names.checkUser(name);
+            users.record(user, leaf, now());
+            return new Identity(user, Identity.Proof.CERTIFICATE, host);
         } catch (IllegalArgumentException reserved) {
             throw new CertificateException("the certificate names no user: " + reserved.getMessage(), reserved);
         }
@@ -196,7 +204,8 @@ public final class BrokerCertificates {
     }
 
     /**
-     * Whose a session is by now; empty where its certificate counts no longer. Checks signatures only after a reload.
+     * Whose a session is by now; empty where its certificate counts no longer. Checks signatures only after a reload,
+     * and once an hour.
      */
     public Optional<Identity> holder(SSLSession session) {
         record Judged(TlsFiles.Content by, Instant until, Identity holder) {}
@@ -211,7 +220,12 @@ public final class BrokerCertificates {
             Identity holder = identify(chain, "");
             session.putValue(
                     Judged.class.getName(),
-                    new Judged(now, chain.isEmpty() ? Instant.MAX : Certificates.expiry(chain), holder));
+                    new Judged(
+                            now,
+                            chain.isEmpty()
+                                    ? Instant.MAX
+                                    : Collections.min(List.of(Certificates.expiry(chain), now().plus(JUDGEMENT_LIFE))),
+                            holder));
             return Optional.of(holder);
         } catch (CertificateException lapsed) {
             LOG.debug("a connection is no longer authenticated: {}", lapsed.getMessage());
@@ -239,7 +253,12 @@ public final class BrokerCertificates {
     /** A note on expiring or unusable certificates; empty where all is well. */
     public String note() {
         return Stream.of(
-                        expiring("the certificate", ownExpiry(), "lograft security renew"),
+                        authorityNote(),
+                        expiring(
+                                "the certificate",
+                                Certificates.expiry(
+                                        content().own().orElseThrow().chain()),
+                                "lograft security renew"),
                         publicExpiry()
                                 .map(time ->
                                         expiring("the public certificate", time, "replace " + PublicFiles.CERTIFICATE))
@@ -249,10 +268,32 @@ public final class BrokerCertificates {
                 .collect(Collectors.joining("; "));
     }
 
+    /** A renewal does not help against the end of an authority. */
+    private String authorityNote() {
+        TlsFiles.Content now = content();
+        return Stream.concat(
+                        now.authorities().namedBy(now.own().orElseThrow().chain()).stream(),
+                        now.clientAuthorities().stream().flatMap(others -> others.certificates().stream()))
+                .map(authority -> expiring(
+                        "the CA " + authority.getSubjectX500Principal().getName(),
+                        authority.getNotAfter().toInstant(),
+                        Certificates.isLograftAuthority(authority)
+                                ? "lograft security renew --ca begin"
+                                : "replace it"))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    public UserCertificates users() {
+        return users;
+    }
+
     private String expiring(String which, Instant expiry, String remedy) {
         Duration left = Duration.between(now(), expiry);
         String when = left.isNegative() ? "has expired" : "expires within " + Amount.of(left.toDays() + 1, "day");
-        return left.compareTo(SOON) < 0 ? which + " " + when + ", at " + expiry + " (" + remedy + ")" : "";
+        return left.compareTo(UserCertificates.SOON) < 0
+                ? which + " " + when + ", at " + expiry + " (" + remedy + ")"
+                : "";
     }
 
     public double reloadFailures() {
@@ -275,6 +316,16 @@ public final class BrokerCertificates {
             LOG.warn("{}", note);
         }
         loggedNote = note;
+        lookAtUsers();
+    }
+
+    private void lookAtUsers() {
+        users.forgetAbsent(now());
+        String note = clock.nowMs() < usersQuietUntilMs ? "" : users.note();
+        if (!note.isEmpty()) {
+            LOG.warn("{}", note);
+            usersQuietUntilMs = clock.nowMs() + USERS_LOG_MS;
+        }
     }
 
     /** Returns the trouble, if there is any. */

@@ -1,0 +1,73 @@
+package io.lograft.broker.access.login;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The users who come to this broker with a certificate that expires soon. Safe for use by several threads. */
+public final class UserCertificates {
+    static final Duration SOON = Duration.ofDays(30);
+    /** A user who has not come for so long may have left, or may show a new certificate to another broker. */
+    private static final Duration ABSENCE_MAX = Duration.ofDays(7);
+
+    private static final int USERS_MAX = 1_000;
+    private static final int NAMED_MAX = 10;
+
+    private record Sighting(Instant expiry, Instant time) {}
+
+    private final Map<String, Sighting> byUser = new HashMap<>();
+
+    /** True in the last 30 days. Certificates with a short life are renewed often, so only their last third counts. */
+    public static boolean expiresSoon(X509Certificate certificate, Instant now) {
+        Instant expiry = certificate.getNotAfter().toInstant();
+        Duration life = Duration.between(certificate.getNotBefore().toInstant(), expiry);
+        Duration left = Duration.between(now, expiry);
+        return left.compareTo(SOON) < 0 && left.compareTo(life.dividedBy(3)) < 0;
+    }
+
+    /** The certificate that a user has shown last counts. */
+    synchronized void record(String user, X509Certificate certificate, Instant now) {
+        if (!expiresSoon(certificate, now)) {
+            byUser.remove(user);
+        } else if (byUser.size() < USERS_MAX || byUser.containsKey(user)) {
+            byUser.put(user, new Sighting(certificate.getNotAfter().toInstant(), now));
+        }
+    }
+
+    synchronized void forgetAbsent(Instant now) {
+        byUser.values().removeIf(last -> last.time().plus(ABSENCE_MAX).isBefore(now));
+    }
+
+    /** The most urgent first. */
+    public synchronized List<String> names() {
+        return byUser.keySet().stream()
+                .sorted(Comparator.comparing((String user) -> byUser.get(user).expiry())
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /** Empty unless it is soon. */
+    public synchronized Optional<Instant> expiryOf(String user) {
+        return Optional.ofNullable(byUser.get(user)).map(Sighting::expiry);
+    }
+
+    /** A note for operators; empty where all is well. */
+    public synchronized String note() {
+        if (byUser.isEmpty()) {
+            return "";
+        }
+        return "users' certificates expire: "
+                + names().stream()
+                        .limit(NAMED_MAX)
+                        .map(user -> user + " at " + byUser.get(user).expiry())
+                        .collect(Collectors.joining(", "))
+                + (byUser.size() > NAMED_MAX ? ", and " + (byUser.size() - NAMED_MAX) + " more" : "")
+                + " (renew them, and give the users their new files)";
+    }
+}
