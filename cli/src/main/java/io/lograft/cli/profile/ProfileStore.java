@@ -1,6 +1,6 @@
 package io.lograft.cli.profile;
 
-import io.lograft.broker.app.config.WrittenValue;
+import io.lograft.broker.text.WrittenValue;
 import io.lograft.cli.CliFailure;
 import io.lograft.cli.FileTrouble;
 import io.lograft.cli.OwnerFile;

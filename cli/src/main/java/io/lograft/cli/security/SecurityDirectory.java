@@ -1,6 +1,5 @@
 package io.lograft.cli.security;
 
-import io.lograft.broker.access.login.UserCertificates;
 import io.lograft.cli.CliFailure;
 import io.lograft.client.tls.Certificates;
 import io.lograft.client.tls.Pem;
@@ -174,7 +173,7 @@ public record SecurityDirectory(Path root) {
             if (Files.isReadable(holder.certificate())) {
                 X509Certificate certificate =
                         Pem.certificates(holder.certificate()).getFirst();
-                if (UserCertificates.expiresSoon(certificate, now)) {
+                if (Certificates.expiresSoon(certificate, now)) {
                     notes.add("note: " + holder.certificate() + " is valid only until "
                             + certificate.getNotAfter().toInstant() + " (" + remedy + ")");
                 }

@@ -5,6 +5,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -21,6 +22,9 @@ public final class Certificates {
 
     /** With eight hexadecimal digits behind it, the common name of an authority that {@code lograft security} creates. */
     public static final String AUTHORITY_NAME = "Lograft authority ";
+
+    /** How long before its end a certificate is warned of. */
+    public static final Duration SOON = Duration.ofDays(30);
 
     private static final int DNS_NAME = 2;
     private static final int URI_NAME = 6;
@@ -120,5 +124,13 @@ public final class Certificates {
             // Names that cannot be read give no rights.
             return Stream.empty();
         }
+    }
+
+    /** True in the last 30 days. Certificates with a short life are renewed often, so only their last third counts. */
+    public static boolean expiresSoon(X509Certificate certificate, Instant now) {
+        Instant expiry = certificate.getNotAfter().toInstant();
+        Duration life = Duration.between(certificate.getNotBefore().toInstant(), expiry);
+        Duration left = Duration.between(now, expiry);
+        return left.compareTo(SOON) < 0 && left.compareTo(life.dividedBy(3)) < 0;
     }
 }

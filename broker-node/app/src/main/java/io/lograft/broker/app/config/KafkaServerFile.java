@@ -1,6 +1,7 @@
 package io.lograft.broker.app.config;
 
 import io.lograft.broker.text.JaasEntry;
+import io.lograft.broker.text.WrittenValue;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;
 import io.lograft.metadata.setting.RecordSettingTable;

@@ -1,5 +1,6 @@
 package io.lograft.broker.app.config;
 
+import io.lograft.broker.text.WrittenValue;
 import io.lograft.metadata.setting.NetworkSettingTable;
 import io.lograft.metadata.setting.OperationsSettingTable;
 import io.lograft.metadata.setting.QuorumSettingTable;

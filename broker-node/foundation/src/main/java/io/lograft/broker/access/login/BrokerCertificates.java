@@ -291,9 +291,7 @@ public final class BrokerCertificates {
     private String expiring(String which, Instant expiry, String remedy) {
         Duration left = Duration.between(now(), expiry);
         String when = left.isNegative() ? "has expired" : "expires within " + Amount.of(left.toDays() + 1, "day");
-        return left.compareTo(UserCertificates.SOON) < 0
-                ? which + " " + when + ", at " + expiry + " (" + remedy + ")"
-                : "";
+        return left.compareTo(Certificates.SOON) < 0 ? which + " " + when + ", at " + expiry + " (" + remedy + ")" : "";
     }
 
     public double reloadFailures() {

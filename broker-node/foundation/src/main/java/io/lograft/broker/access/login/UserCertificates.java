@@ -1,5 +1,6 @@
 package io.lograft.broker.access.login;
 
+import io.lograft.client.tls.Certificates;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** The users who come to this broker with a certificate that expires soon. Safe for use by several threads. */
 public final class UserCertificates {
-    static final Duration SOON = Duration.ofDays(30);
+
     /** A user who has not come for so long may have left, or may show a new certificate to another broker. */
     private static final Duration ABSENCE_MAX = Duration.ofDays(7);
 
@@ -23,17 +24,9 @@ public final class UserCertificates {
 
     private final Map<String, Sighting> byUser = new HashMap<>();
 
-    /** True in the last 30 days. Certificates with a short life are renewed often, so only their last third counts. */
-    public static boolean expiresSoon(X509Certificate certificate, Instant now) {
-        Instant expiry = certificate.getNotAfter().toInstant();
-        Duration life = Duration.between(certificate.getNotBefore().toInstant(), expiry);
-        Duration left = Duration.between(now, expiry);
-        return left.compareTo(SOON) < 0 && left.compareTo(life.dividedBy(3)) < 0;
-    }
-
     /** The certificate that a user has shown last counts. */
     synchronized void record(String user, X509Certificate certificate, Instant now) {
-        if (!expiresSoon(certificate, now)) {
+        if (!Certificates.expiresSoon(certificate, now)) {
             byUser.remove(user);
         } else if (byUser.size() < USERS_MAX || byUser.containsKey(user)) {
             byUser.put(user, new Sighting(certificate.getNotAfter().toInstant(), now));

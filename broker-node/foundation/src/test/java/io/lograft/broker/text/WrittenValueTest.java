@@ -1,4 +1,4 @@
-package io.lograft.broker.app.config;
+package io.lograft.broker.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.lograft.broker.app.config;
+package io.lograft.broker.text;
 
 import java.util.ArrayList;
 import java.util.Arrays;
