@@ -55,12 +55,12 @@ public final class UserCertificates {
         if (byUser.isEmpty()) {
             return "";
         }
-        return "users' certificates expire: "
+        return "a user's certificate expires: "
                 + names().stream()
                         .limit(NAMED_MAX)
                         .map(user -> user + " at " + byUser.get(user).expiry())
                         .collect(Collectors.joining(", "))
                 + (byUser.size() > NAMED_MAX ? ", and " + (byUser.size() - NAMED_MAX) + " more" : "")
-                + " (renew them, and give the users their new files)";
+                + " (renew it, and give the user the new files)";
     }
 }
