@@ -169,7 +169,7 @@ final class BackupCommands {
         }
         steps.add("lograft metadata resume");
         steps.add("lograft metadata add-voter ID, for two others");
-        // Also with a registry in the metadata, because its replicas may have moved since.
+        // Also with a registry in the metadata, because moved replicas are not adopted before metadata version 7.
         steps.add("before you start producers, if a log directory has unclaimed/N/__schemas-0: lograft schema import"
                 + " --from-logs LOG_DIR/unclaimed/N");
         List<String> lines = new ArrayList<>(List.of("broker " + founded.brokerId() + " is the only voter now. Next:"));
@@ -225,9 +225,9 @@ final class BackupCommands {
         @Override
         protected Result run(CliContext context, Lograft cluster) {
             Admin admin = cluster.admin();
+            // Replicas may have moved to a broker that had none at the time of the backup.
             List<Integer> missing = admin.describeCluster().brokers().stream()
-                    .filter(broker ->
-                            (broker.isFenced() || broker.offlineDirectories() > 0) && broker.replicaCount() > 0)
+                    .filter(broker -> broker.isFenced() || broker.offlineDirectories() > 0)
                     .map(ClusterDescription.Broker::id)
                     .filter(id -> !gone.contains(id))
                     .toList();

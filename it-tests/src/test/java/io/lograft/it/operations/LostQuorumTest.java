@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lograft.client.Lograft;
 import io.lograft.client.Producer;
 import io.lograft.client.ProducerRecord;
+import io.lograft.client.reassign.ReassignmentOptions;
 import io.lograft.it.fixtures.ClusterProcesses;
+import io.lograft.it.fixtures.Eventually;
 import io.lograft.it.fixtures.Operator;
 import io.lograft.it.fixtures.OrderedStories;
 import io.lograft.it.fixtures.Shell;
+import io.lograft.model.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -57,12 +62,16 @@ class LostQuorumTest {
         operator.runs("topic create orders -p 3 -r 3");
         write("orders", 0, 30);
         operator.runs("group reset-offsets billing --topic orders:1 --to-offset 4");
+        operator.runs("topic create moved -p 3 -r 1");
+        write("moved", 0, 5);
         operator.runs("metadata save", backup);
 
-        // The backup takes broker 1 for in sync, and knows nothing of the second topic and the fourth broker.
+        // The backup takes broker 1 for in sync, and knows nothing of the move, the last topic and the fourth broker.
+        brokers.restart(List.of(4));
+        moveToBroker4("moved");
         brokers.stop(List.of(1));
         write("orders", 30, 60);
-        brokers.restart(List.of(4));
+        write("moved", 5, 10);
         operator.runs("topic create later -p 3 -r 1");
         write("later", 0, 9);
         assertThat(onBroker(1, "metadata restore --execute " + backup).err())
@@ -70,7 +79,7 @@ class LostQuorumTest {
         brokers.kill(List.of(2, 3, 4));
         loseMetadata(1, 2, 3);
 
-        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 2 topics", "nothing was changed");
+        assertThat(onBroker(1, "metadata restore " + backup).orFail()).contains("with 3 topics", "nothing was changed");
         assertThat(brokers.metadataDirectory(1)).doesNotExist();
         onBroker(1, "metadata restore --execute " + backup).orFail();
         brokers.restart(List.of(1));
@@ -79,6 +88,7 @@ class LostQuorumTest {
         resumeWithVoters(2, 3);
         write("orders", 60, 90);
         assertHas("orders", 90);
+        assertHas("moved", 10);
         operator.runs("kafka import", unclaimed(2), unclaimed(3), unclaimed(4));
         operator.runs("broker decommission 4");
     }
@@ -109,6 +119,20 @@ class LostQuorumTest {
         assertThat(operator.runs("metadata replace-voter 3")).contains("was replaced");
         assertThat(operator.runs("metadata replace-voter 3")).contains("nothing was changed");
         operator.awaitsHealth();
+    }
+
+    private void moveToBroker4(String topic) {
+        try (Lograft cluster = Lograft.connect(brokers.bootstrap())) {
+            Map<TopicPartition, List<Integer>> targets = IntStream.range(0, 3)
+                    .boxed()
+                    .collect(Collectors.toMap(number -> new TopicPartition(topic, number), number -> List.of(4)));
+            cluster.admin().reassignPartitions(targets, ReassignmentOptions.unlimited());
+            Eventually.holds(
+                    Operator.WAIT,
+                    "the replicas have moved",
+                    () -> cluster.admin().describeTopic(topic).partitions().stream()
+                            .allMatch(partition -> partition.replicas().equals(List.of(4))));
+        }
     }
 
     private void resumeWithVoters(int first, int second) {

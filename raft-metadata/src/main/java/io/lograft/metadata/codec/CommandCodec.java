@@ -256,18 +256,21 @@ public final class CommandCodec {
     private static StoredCommand.UnfenceBroker unfenceBroker(MetadataCommand.UnfenceBroker unfence) {
         StoredCommand.UnfenceBroker.Builder stored =
                 StoredCommand.UnfenceBroker.newBuilder().setBroker(brokerRef(unfence.broker()));
-        for (LostReplica lost : unfence.lost()) {
-            stored.addLostBuilder()
-                    .setTopicId(ProtoFields.bytes(lost.partition().topic()))
-                    .setPartition(lost.partition().partition())
-                    .setCause(ProtoFields.cause(lost.cause()))
-                    .setLastRecordEpoch(lost.lastRecordEpoch())
-                    .setLogEndOffset(lost.logEndOffset());
-        }
+        unfence.lost().forEach(lost -> stored.addLost(lostReplica(lost)));
         return stored.build();
     }
 
-    private static LostReplica lostReplica(StoredCommand.LostReplica stored) {
+    static StoredCommand.LostReplica lostReplica(LostReplica lost) {
+        return StoredCommand.LostReplica.newBuilder()
+                .setTopicId(ProtoFields.bytes(lost.partition().topic()))
+                .setPartition(lost.partition().partition())
+                .setCause(ProtoFields.cause(lost.cause()))
+                .setLastRecordEpoch(lost.lastRecordEpoch())
+                .setLogEndOffset(lost.logEndOffset())
+                .build();
+    }
+
+    static LostReplica lostReplica(StoredCommand.LostReplica stored) {
         return new LostReplica(
                 new PartitionId(topicId(stored.getTopicId()), stored.getPartition()),
                 ProtoFields.cause(stored.getCause()),

@@ -3,6 +3,7 @@ package io.lograft.metadata.codec;
 import com.google.protobuf.Message;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.RestoreStep;
+import io.lograft.model.BrokerId;
 import io.lograft.proto.v1.StoredCommand;
 import io.lograft.proto.v1.StoredRecord;
 
@@ -33,6 +34,13 @@ final class RestoreCodec {
                 stored.getCreateBuilder()
                         .setTopic(RemoteLogCodec.toProto(create.topic()))
                         .setPlacementSeed(create.placementSeed());
+            case RestoreStep.AdoptReplicas found ->
+                stored.getAdoptReplicasBuilder()
+                        .setBrokerId(found.broker().value())
+                        .setDirectory(ProtoFields.bytes(found.directory()))
+                        .addAllLogs(found.logs().stream()
+                                .map(CommandCodec::lostReplica)
+                                .toList());
             case RestoreStep.Finish finish -> stored.setFinish(toProto(finish.origin()));
         }
         return stored.build();
@@ -71,6 +79,13 @@ final class RestoreCodec {
                 new RestoreStep.Create(
                         RemoteLogCodec.fromProto(known(stored.getCreate().getTopic())),
                         stored.getCreate().getPlacementSeed());
+            case ADOPT_REPLICAS ->
+                new RestoreStep.AdoptReplicas(
+                        new BrokerId(stored.getAdoptReplicas().getBrokerId()),
+                        ProtoFields.directoryId(stored.getAdoptReplicas().getDirectory()),
+                        stored.getAdoptReplicas().getLogsList().stream()
+                                .map(log -> CommandCodec.lostReplica(known(log)))
+                                .toList());
             case FINISH -> new RestoreStep.Finish(fromProto(stored.getFinish()));
             case STEP_NOT_SET -> throw new IllegalArgumentException("no step is named");
         };

@@ -368,8 +368,10 @@ public sealed interface MetadataCommand {
                 case RestoreStep.Adopt adopt -> adopt.deletedTopics();
                 default -> List.of();
             };
-            if (topics.stream()
-                    .anyMatch(shape -> !shape.topic().growth().offsetGaps().isEmpty())) {
+            if (step instanceof RestoreStep.AdoptReplicas
+                    || topics.stream()
+                            .anyMatch(shape ->
+                                    !shape.topic().growth().offsetGaps().isEmpty())) {
                 return MetadataVersion.BROKER_HEALTH;
             }
             boolean hasNameOrTime = step instanceof RestoreStep.Undelete undelete

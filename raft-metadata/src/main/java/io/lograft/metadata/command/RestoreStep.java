@@ -3,11 +3,12 @@ package io.lograft.metadata.command;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
+import io.lograft.model.BrokerId;
 import io.lograft.model.TopicId;
 import java.util.List;
 
 /**
- * A step that brings topics back from remote storage. Each may be repeated. {@link Undelete} stands alone, and the others
+ * A step of a restore. Each may be repeated. {@link Undelete} and {@link AdoptReplicas} stand alone, and the others
  * restore a cluster in the order of this file.
  */
 public sealed interface RestoreStep {
@@ -43,4 +44,11 @@ public sealed interface RestoreStep {
 
     /** Ends the restore. A later one may still take over the source's objects. */
     record Finish(OriginRecord origin) implements RestoreStep {}
+
+    /** A broker has found these logs where restored metadata do not place them. Needs metadata version 7. */
+    record AdoptReplicas(BrokerId broker, DirectoryId directory, List<LostReplica> logs) implements RestoreStep {
+        public AdoptReplicas {
+            logs = List.copyOf(logs);
+        }
+    }
 }

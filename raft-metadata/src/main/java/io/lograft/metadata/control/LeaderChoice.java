@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * and less than one that ends there or above.
  */
 final class LeaderChoice {
-    private static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
+    static final Comparator<LostMember> MOST_RECORDS = Comparator.comparingInt(LostMember::lastRecordEpoch)
             .thenComparingLong(LostMember::logEndOffset)
             .thenComparing(LostMember::broker, Comparator.reverseOrder());
     private static final Comparator<LostMember> GREATEST_END =

@@ -80,6 +80,9 @@ final class LeaderElections {
             return CommandReply.refused(
                     ErrorCode.NO_ELIGIBLE_LEADER, name + ": none of its replicas is live " + partition.replicaIds());
         }
+        if (MovedReplicas.areAdopted(image, partition)) {
+            MovedReplicas.keepBest(choice, draft);
+        }
         draft.startUnclean(claimant.get());
         choice.finishReassignment(draft);
         return changes.put(id, draft.result());

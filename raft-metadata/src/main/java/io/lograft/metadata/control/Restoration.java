@@ -85,13 +85,17 @@ public final class Restoration {
      * it, which the index tells, too, as both come from the same second.
      */
     public static boolean awaitsResume(ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> awaitsResume(image, partition));
+    }
+
+    public static boolean awaitsResume(ClusterImage image, PartitionImage partition) {
         long seconds = image.index() / NUMBERS_PER_SECOND;
         return seconds >= EARLIEST_SECONDS
-                && image.topics().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .anyMatch(partition -> !partition.hasLeader()
-                                && partition.leaderEpoch() == seconds
-                                && partition.lastUncleanEpoch() < seconds);
+                && !partition.hasLeader()
+                && partition.leaderEpoch() == seconds
+                && partition.lastUncleanEpoch() < seconds;
     }
 
     /** An order to retire the broker is dropped, because the operator may have taken it back since the backup. */

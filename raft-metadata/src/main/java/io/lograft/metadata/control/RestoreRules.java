@@ -36,6 +36,7 @@ public final class RestoreRules {
                 image.remote().isBeingRestored()
                         ? create(image, create.topic(), create.topic().topic().name(), create.placementSeed(), 0)
                         : notUnderWay();
+            case RestoreStep.AdoptReplicas found -> MovedReplicas.adopt(image, found);
             case RestoreStep.Finish finish -> finish(image, finish.origin());
         };
     }
@@ -71,7 +72,9 @@ public final class RestoreRules {
         if (sealed.isPresent()) {
             return TopicChange.checkNewName(image, wanted).orElseGet(() -> TopicSeal.unseal(sealed.get(), wanted));
         }
-        Decision created = create(image, deleted, wanted, step.placementSeed(), step.timeMs());
+        DeletedTopicRecord shape =
+                deleted.hasAllTails() ? deleted : OffsetJumps.afterUploads(image, deleted, id -> 0, 1);
+        Decision created = create(image, shape, wanted, step.placementSeed(), step.timeMs());
         return image.metadataVersion() < MetadataVersion.STORED_PROCEDURES
                 ? created
                 : new Decision(

@@ -33,16 +33,19 @@ public final class RuntimeSettings {
 
     /** The settings of one broker or of all that are defaults for this topic, by their topic keys. */
     private static SortedMap<String, String> topicDefaults(ClusterImage image, TopicImage topic, SettingsOwner owner) {
-        SortedMap<String, String> defaults = new TreeMap<>();
         // The brokers' own topics are as the brokers need them.
-        if (!topic.internal()) {
-            image.settings(owner).forEach((key, value) -> {
-                Setting<?> setting = SettingTable.ofBrokers().get(key);
-                if (setting != null && !setting.topicKey().isEmpty()) {
-                    defaults.put(setting.topicKey(), value);
-                }
-            });
-        }
+        return topic.internal() ? new TreeMap<>() : topicDefaults(image, owner);
+    }
+
+    /** The same for any topic of a user. */
+    public static SortedMap<String, String> topicDefaults(ClusterImage image, SettingsOwner owner) {
+        SortedMap<String, String> defaults = new TreeMap<>();
+        image.settings(owner).forEach((key, value) -> {
+            Setting<?> setting = SettingTable.ofBrokers().get(key);
+            if (setting != null && !setting.topicKey().isEmpty()) {
+                defaults.put(setting.topicKey(), value);
+            }
+        });
         return defaults;
     }
 

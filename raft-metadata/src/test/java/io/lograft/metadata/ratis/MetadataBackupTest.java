@@ -3,12 +3,16 @@ package io.lograft.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lograft.metadata.codec.CommandCodec;
 import io.lograft.metadata.command.ElectionKind;
 import io.lograft.metadata.command.LostReplica;
 import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.RestoreStep;
 import io.lograft.metadata.control.MetadataControl;
 import io.lograft.metadata.control.MetadataWorld;
 import io.lograft.metadata.control.Restoration;
+import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
@@ -67,6 +71,32 @@ class MetadataBackupTest {
         assertThat(second.nextProducerId()).isGreaterThan(first.nextProducerId());
         assertThat(second.partition(partition).orElseThrow().leaderEpoch())
                 .isGreaterThan(first.partition(partition).orElseThrow().leaderEpoch());
+    }
+
+    @Test
+    void aReplicaThatHasMovedSinceTheBackupLeadsInThePlaceOfTheFormer() {
+        world.submit(new MetadataCommand.RaiseMetadataVersion(MetadataVersion.LATEST));
+        PartitionId single = world.topic("single", 1, 1, Map.of());
+        ClusterImage image = Restoration.of(world.image(), 1_800_000_000_000L);
+        BrokerId former = image.partition(single).orElseThrow().replicaIds().getFirst();
+        BrokerImage present = image.broker(new BrokerId(former.value() % 3 + 1)).orElseThrow();
+        MetadataCommand found = new MetadataCommand.RestoreFromStorage(new RestoreStep.AdoptReplicas(
+                present.id(),
+                present.directories().usable().getFirst(),
+                List.of(new LostReplica(single, LostReplica.Cause.DISK, 2, 90))));
+
+        image = after(image, CommandCodec.fromBytes(CommandCodec.toBytes(found)));
+        image = after(image, new MetadataCommand.UnfenceBroker(present.ref(), List.of()));
+        image = after(
+                image,
+                new MetadataCommand.UnfenceBroker(
+                        image.broker(former).orElseThrow().ref(),
+                        List.of(new LostReplica(single, LostReplica.Cause.DISK, -1, 0))));
+        assertThat(image.partition(single).orElseThrow().hasLeader()).isFalse();
+        image = after(image, new MetadataCommand.ElectLeaders(List.of(single), ElectionKind.UNCLEAN));
+
+        assertThat(image.partition(single).orElseThrow().replicaIds()).containsExactly(present.id());
+        assertThat(image.partition(single).orElseThrow().isLedBy(present.id())).isTrue();
     }
 
     @Test

@@ -2,20 +2,29 @@ package io.lograft.broker.host;
 
 import io.lograft.broker.log.DamagedLogs;
 import io.lograft.broker.log.LogDirectory;
+import io.lograft.broker.log.PartitionLog;
 import io.lograft.broker.log.io.FileStore;
 import io.lograft.broker.log.io.FittedName;
 import io.lograft.broker.log.journal.JournalMark;
 import io.lograft.broker.log.move.FutureReplicas;
+import io.lograft.metadata.codec.CommandParts;
+import io.lograft.metadata.command.DirectoryId;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.control.MovedReplicas;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.BrokerId;
 import io.lograft.model.PartitionId;
 import io.lograft.model.TopicPartition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +38,43 @@ public final class UnclaimedLogs {
     private static final String IS_DAMAGED = "is damaged, and may still have records that the other replicas lack";
 
     private UnclaimedLogs() {}
+
+    /**
+     * The commands by which restored metadata adopt the logs that have moved here since their backup. Those are then claimed.
+     */
+    public static List<MetadataCommand> adoptions(
+            Map<DirectoryId, FoundLogs> found, ClusterImage image, BrokerId self) {
+        List<MetadataCommand> commands = new ArrayList<>();
+        for (DirectoryId directory : image.broker(self)
+                .filter(own -> !own.isLive())
+                .map(own -> own.directories().usable())
+                .orElse(List.of())) {
+            List<LostReplica> moved = new ArrayList<>();
+            logsOf(found, directory).forEach((id, log) -> {
+                boolean hasMoved = image.partition(id)
+                        .filter(partition -> MovedReplicas.areAdopted(image, partition))
+                        .filter(partition -> partition
+                                .replica(self)
+                                .map(known -> logsOf(found, known.directory()).get(id))
+                                .isEmpty())
+                        .isPresent();
+                if (hasMoved && image.nameOf(id).equals(log.name().toString())) {
+                    moved.add(new LostReplica(id, LostReplica.Cause.DISK, log.lastEpoch(), log.logEndOffset()));
+                }
+            });
+            Function<List<LostReplica>, MetadataCommand> command = part ->
+                    new MetadataCommand.RestoreFromStorage(new RestoreStep.AdoptReplicas(self, directory, part));
+            CommandParts.of(moved, command).stream()
+                    .filter(part -> !part.isEmpty())
+                    .map(command)
+                    .forEach(commands::add);
+        }
+        return commands;
+    }
+
+    private static Map<PartitionId, PartitionLog> logsOf(Map<DirectoryId, FoundLogs> found, DirectoryId directory) {
+        return found.containsKey(directory) ? found.get(directory).logs() : Map.of();
+    }
 
     /**
      * Links their files below {@code unclaimed/}, which takes no room. On the storage thread, before the broker is let

@@ -16,6 +16,7 @@ import io.lograft.broker.log.config.LogConfig;
 import io.lograft.broker.replica.transport.LeaderConnections;
 import io.lograft.metadata.command.DirectoryId;
 import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.image.BrokerImage;
 import io.lograft.metadata.image.ClusterImage;
@@ -38,6 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 final class BrokerStartup implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerStartup.class);
+
+    private static final long RETRY_MS = 1_000;
 
     private final BrokerId self;
     private final BrokerSession session;
@@ -114,7 +117,7 @@ final class BrokerStartup implements ImageListener {
         } else {
             replicas.recovered()
                     .thenAcceptBoth(
-                            current, (result, nothing) -> whileCurrent(epoch, () -> askToBeLetIn(epoch, result)));
+                            current, (result, nothing) -> whileCurrent(epoch, () -> offerMovedLogs(epoch, result)));
         }
     }
 
@@ -141,6 +144,22 @@ final class BrokerStartup implements ImageListener {
                     LOG.info("asking to be unfenced again under epoch {}, {} replicas are lost", epoch, lost.size());
                     session.unfence(epoch, lost);
                 });
+    }
+
+    /** After a restore of the metadata, the best copy of a partition may be where they do not expect one. */
+    private void offerMovedLogs(long epoch, Map<DirectoryId, FoundLogs> result) {
+        List<MetadataCommand> adoptions = UnclaimedLogs.adoptions(result, session.image(), self);
+        if (adoptions.isEmpty()) {
+            askToBeLetIn(epoch, result);
+            return;
+        }
+        LOG.info("reporting the replicas that have moved here since the restored metadata were saved");
+        var unused = session.submit(adoptions.getFirst()).thenAccept(reply -> {
+            if (!reply.isOk()) {
+                LOG.warn("the moved replicas are not adopted yet: {}", reply.message());
+            }
+            loop.schedule(RETRY_MS, () -> whileCurrent(epoch, () -> offerMovedLogs(epoch, result)));
+        });
     }
 
     private void askToBeLetIn(long epoch, Map<DirectoryId, FoundLogs> result) {

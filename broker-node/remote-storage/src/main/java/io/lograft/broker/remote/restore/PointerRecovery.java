@@ -9,14 +9,12 @@ import io.lograft.metadata.command.MetadataVersion;
 import io.lograft.metadata.command.RemoteExtent;
 import io.lograft.metadata.control.RestoreRules;
 import io.lograft.metadata.image.ClusterImage;
-import io.lograft.model.Amount;
 import io.lograft.model.PartitionId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -45,15 +43,26 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
         List<Optional<StoredLog>> logs = RestoreException.await(bucket.eachPartition(
                 old.clusterId(),
                 (id, keys) -> StoredManifests.among(bucket, keys).thenApply(found -> checked(old, id, keys, found))));
+        List<StoredLog> found = logs.stream().flatMap(Optional::stream).toList();
+        // The cluster was upgraded after the backup, or it could not have uploaded.
+        ClusterImage upgraded = found.isEmpty() || old.metadataVersion() >= MetadataVersion.KAFKA_PARITY
+                ? old
+                : old.apply(
+                        old.index() + 1,
+                        List.of(new MetadataRecord.ClusterRecord(old.clusterId(), MetadataVersion.KAFKA_PARITY)));
+        Set<String> notes = new TreeSet<>();
+        return withPointers(LaterTopics.addTo(upgraded, found, notes::add), found, notes);
+    }
+
+    private static PointerRecovery withPointers(ClusterImage old, List<StoredLog> logs, Set<String> notes) {
         List<MetadataRecord> records = new ArrayList<>();
-        SortedSet<String> notes = new TreeSet<>();
         Set<PartitionId> stored = new HashSet<>();
-        for (StoredLog log : logs.stream().flatMap(Optional::stream).toList()) {
+        for (StoredLog log : logs) {
             stored.add(log.id());
             if (RestoreRules.isNew(old, log.id().topic())) {
-                notes.add("these metadata lack topic " + log.topic().name()
-                        + "; its objects stay in remote storage, unused");
-            } else if (log.isOutdatedIn(old)) {
+                continue;
+            }
+            if (log.isOutdatedIn(old)) {
                 // An older manifest would bring deleted records back, and have the later objects swept.
                 notes.add("the last upload of " + log.name()
                         + " is damaged in remote storage; when the cluster runs again, run: lograft storage verify");
@@ -69,12 +78,8 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
                 notes.add(old.nameOf(pointer.id()) + " has no records in remote storage any more");
             }
         }
-        int movedCount = records.size();
-        if (movedCount > 0 && old.metadataVersion() < MetadataVersion.KAFKA_PARITY) {
-            // The cluster was upgraded after the backup, or it could not have uploaded.
-            records.add(new MetadataRecord.ClusterRecord(old.clusterId(), MetadataVersion.KAFKA_PARITY));
-        }
-        return new PointerRecovery(old.apply(old.index() + 1, records), movedCount, List.copyOf(notes));
+
+        return new PointerRecovery(old.apply(old.index() + 1, records), records.size(), List.copyOf(notes));
     }
 
     private static boolean isPurging(ClusterImage old, PartitionId id) {
@@ -86,9 +91,8 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
     private static Optional<StoredLog> checked(
             ClusterImage old, PartitionId id, List<ObjectStore.Listed> keys, StoredManifests found) {
         RemoteLogRecord known = old.remote().log(id);
-        // These metadata may be older than the partition's first upload.
+        // These metadata may be older than the partition's first upload, or than its topic.
         boolean mayHaveUploaded = known.generation() == 0
-                && !RestoreRules.isNew(old, id.topic())
                 && !StoredManifests.ofKind(keys, RemoteKeys.OBJECT).isEmpty();
         boolean isAtStake = (known.hasManifest() || mayHaveUploaded) && !isPurging(old, id);
         if (found.chosen().isEmpty() && (isAtStake || found.unreadable().isPresent())) {
@@ -106,9 +110,6 @@ public record PointerRecovery(ClusterImage image, int movedCount, List<String> n
             notes.add("topic " + name
                     + " is deleted in these metadata, and has uploaded since; to keep it, run: lograft topic restore "
                     + name);
-        } else if (old.partition(log.id()).isEmpty()) {
-            notes.add("topic " + name + " had grown to " + Amount.of(log.topic().partitionCount(), "partition")
-                    + "; add them again to get their uploaded records back");
         }
         return notes;
     }

@@ -13,8 +13,11 @@ import io.lograft.metadata.command.MetadataRecord;
 import io.lograft.metadata.control.Restoration;
 import io.lograft.metadata.image.ClusterImage;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.FlushMode;
+import io.lograft.model.TopicId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +48,37 @@ final class PointerRecoveryTest {
 
         broker.assertSwept();
         assertThat(broker.readFrom(0)).isEqualTo(range(0, 130));
+    }
+
+    private void forgetTheTopic() {
+        List<MetadataRecord> records = new ArrayList<>(old.toRecords());
+        records.removeIf(
+                record -> record.key().startsWith("topic/") || record.key().startsWith("remote/"));
+        old = ClusterImage.empty().apply(1, records);
+    }
+
+    @Test
+    void aNewerTopicComesBackWithItsSettings() {
+        forgetTheTopic();
+
+        broker.dropDisk();
+        broker.continueWith(recovery().image().toRecords());
+        broker.pass(3_000);
+
+        assertThat(broker.image().topic("orders").orElseThrow().configs()).containsEntry("local.retention.bytes", "1");
+        assertThat(broker.readFrom(0)).isEqualTo(range(0, 120));
+    }
+
+    @Test
+    void aRecreatedTopicComesBackBesideTheFormerOne() {
+        forgetTheTopic();
+        old = old.apply(
+                2,
+                List.of(new MetadataRecord.TopicRecord(
+                        new TopicId(9, 9), "orders", 1, FlushMode.COMMIT, new TreeMap<>(), false)));
+
+        assertThat(recovery().image().topic("orders-" + ORDERS.topic())).isPresent();
+        assertThat(recovered()).isEqualTo(broker.pointer());
     }
 
     @Test

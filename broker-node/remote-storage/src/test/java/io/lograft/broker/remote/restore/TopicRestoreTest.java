@@ -11,6 +11,7 @@ import io.lograft.broker.service.offset.OffsetQuestion.Position;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.TopicDefaults;
 import io.lograft.model.ErrorCode;
+import io.lograft.model.OffsetGaps;
 import io.lograft.model.TopicId;
 import io.lograft.proto.v1.RestorableTopic;
 import java.util.Map;
@@ -69,7 +70,10 @@ final class TopicRestoreTest {
         assertThat(broker.image().topic("orders").orElseThrow().configs()).containsEntry("local.retention.bytes", "1");
         assertThat(broker.image().partition(ORDERS).orElseThrow().leaderEpoch()).isGreaterThan(1);
         assertThat(broker.offset(new Position.Earliest())).isEqualTo(15);
-        assertThat(broker.readFrom(15)).isEqualTo(range(15, 70));
+        assertThat(broker.readFrom(15)).hasSize(55).containsAll(range(15, 60));
+        assertThat(broker.readFrom(65))
+                .as("after a lost offset")
+                .isEqualTo(range(2 * OffsetGaps.STEP, 2 * OffsetGaps.STEP + 10));
     }
 
     @Test

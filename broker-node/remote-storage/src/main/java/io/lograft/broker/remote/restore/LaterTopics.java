@@ -1,0 +1,68 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.remote.format.Manifest;
+import io.lograft.metadata.command.MetadataCommand;
+import io.lograft.metadata.command.TopicDefaults;
+import io.lograft.metadata.control.Decision;
+import io.lograft.metadata.control.MetadataControl;
+import io.lograft.metadata.control.RestoreRules;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.TopicId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Adds to older metadata the topics and partitions that only the manifests in the store know. Pure. */
+final class LaterTopics {
+    private static final int NAME_CHARS_KEPT = 200;
+
+    private LaterTopics() {}
+
+    /** {@code notes} takes sentences for the operator. */
+    static ClusterImage addTo(ClusterImage old, List<StoredLog> logs, Consumer<String> notes) {
+        ClusterImage image = old;
+        // Of two topics with one name, the one that has uploaded last gets it.
+        Comparator<StoredLog> byUpload =
+                Comparator.comparingLong(log -> log.pointer().extent().uploadedMs());
+        for (StoredLog log : logs.stream().sorted(byUpload.reversed()).toList()) {
+            Manifest.Topic saved = log.topic();
+            Optional<TopicImage> known = image.topic(log.id().topic());
+            if (RestoreRules.isNew(image, log.id().topic())) {
+                MetadataCommand.CreateTopic create = creation(image, log.id().topic(), saved);
+                image = decided(image, create, "topic " + create.name(), notes);
+            } else if (known.isPresent() && known.get().partitions().size() < saved.partitionCount()) {
+                String name = known.get().name();
+                image = decided(
+                        image,
+                        new MetadataCommand.AddPartitions(name, saved.partitionCount(), 0),
+                        "the growth of topic " + name,
+                        notes);
+            }
+        }
+        return image;
+    }
+
+    private static MetadataCommand.CreateTopic creation(ClusterImage image, TopicId id, Manifest.Topic saved) {
+        String name = image.topic(saved.name()).isEmpty()
+                ? saved.name()
+                : saved.name().substring(0, Math.min(saved.name().length(), NAME_CHARS_KEPT)) + "-" + id;
+        TopicDefaults shape = new TopicDefaults(
+                saved.partitionCount(),
+                saved.replicationFactor(),
+                TopicDefaults.STANDARD.minInsyncReplicas(),
+                TopicDefaults.STANDARD.flushMode());
+        return new MetadataCommand.CreateTopic(id, name, 0, 0, saved.settings(), shape, id.low(), false, false);
+    }
+
+    private static ClusterImage decided(
+            ClusterImage image, MetadataCommand command, String what, Consumer<String> notes) {
+        Decision decision = MetadataControl.decide(image, image.index() + 1, command);
+        notes.accept(what + " is newer than these metadata, and "
+                + (decision.reply().isOk()
+                        ? "comes back from remote storage"
+                        : "its objects stay unused: " + decision.reply().message()));
+        return image.apply(image.index() + 1, decision.records());
+    }
+}

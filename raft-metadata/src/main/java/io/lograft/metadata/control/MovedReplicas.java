@@ -1,0 +1,92 @@
+package io.lograft.metadata.control;
+
+import io.lograft.metadata.command.CommandReply;
+import io.lograft.metadata.command.LostMember;
+import io.lograft.metadata.command.LostReplica;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.command.Reassignment;
+import io.lograft.metadata.command.ReplicaAssignment;
+import io.lograft.metadata.command.RestoreStep;
+import io.lograft.metadata.image.ClusterImage;
+import io.lograft.metadata.image.PartitionImage;
+import io.lograft.metadata.image.TopicImage;
+import io.lograft.model.BrokerId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * After a {@link Restoration}, takes in the replicas that have moved to another broker or disk since the backup. They stand
+ * beside the former ones until the partition's election, which keeps as many of the best as it had. Pure.
+ */
+public final class MovedReplicas {
+    private MovedReplicas() {}
+
+    /** Once a partition has had a leader again, a log from before the restore may differ from its records. */
+    public static boolean areAdopted(ClusterImage image, PartitionImage partition) {
+        return image.metadataVersion() >= MetadataVersion.BROKER_HEALTH && Restoration.awaitsResume(image, partition);
+    }
+
+    static Decision adopt(ClusterImage image, RestoreStep.AdoptReplicas step) {
+        if (image.broker(step.broker())
+                .filter(broker -> !broker.isLive() && broker.hasDirectory(step.directory()))
+                .isEmpty()) {
+            // A broker that was let in has deleted the logs that were not its own.
+            return new Decision(List.of(), CommandReply.OK);
+        }
+        ReplicaAssignment place = new ReplicaAssignment(step.broker(), step.directory());
+        List<MetadataRecord> records = new ArrayList<>();
+        for (LostReplica log : step.logs()) {
+            image.topic(log.partition().topic())
+                    .ifPresent(topic -> topic.partition(log.partition().partition())
+                            .filter(partition -> areAdopted(image, partition))
+                            .ifPresent(partition -> records.add(
+                                    with(topic, partition, place, log).toRecord(topic.id()))));
+        }
+        return new Decision(records, CommandReply.OK);
+    }
+
+    private static PartitionImage with(
+            TopicImage topic, PartitionImage partition, ReplicaAssignment place, LostReplica log) {
+        PartitionDraft draft = new PartitionDraft(topic, partition);
+        if (partition.isReplica(place.broker())) {
+            draft.moveTo(place.broker(), place.directory());
+        } else {
+            List<BrokerId> former =
+                    partition.reassignment().map(Reassignment::target).orElse(partition.replicaIds());
+            draft.assign(
+                    Stream.concat(partition.replicas().stream(), Stream.of(place))
+                            .toList(),
+                    towards(former),
+                    Optional.empty());
+        }
+        // Only the report of a member counts in the election.
+        draft.changeIsr(
+                Stream.concat(draft.isr().stream(), Stream.of(place.broker())).toList());
+        draft.lose(place.broker(), log, LostReplica.Cause.DISK);
+        return draft.result();
+    }
+
+    /** Before the election. The other replicas are dropped only when the chosen ones are in sync. */
+    static void keepBest(LeaderChoice choice, PartitionDraft draft) {
+        draft.reassignment().filter(move -> move.added().isEmpty()).ifPresent(move -> {
+            Stream<BrokerId> reported = draft.lostMembers().stream()
+                    .sorted(LeaderChoice.MOST_RECORDS.reversed())
+                    .map(LostMember::broker);
+            List<BrokerId> best = Stream.concat(reported, move.target().stream())
+                    .distinct()
+                    .sorted(Comparator.comparing(broker ->
+                            draft.replica(broker).filter(choice::isLive).isEmpty()))
+                    .limit(move.target().size())
+                    .toList();
+            draft.assign(draft.replicas(), towards(best), Optional.empty());
+        });
+    }
+
+    private static Optional<Reassignment> towards(List<BrokerId> target) {
+        return Optional.of(new Reassignment(target, List.of(), 0));
+    }
+}
