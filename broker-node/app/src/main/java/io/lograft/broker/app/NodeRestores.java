@@ -129,6 +129,7 @@ record NodeRestores(
         ClusterRestore cluster = new ClusterRestore(
                 context,
                 config.url(),
+                parts.config().storage().log().cleanup(),
                 new OffsetDelivery(shared.shareGroups(), parts.peers(), context),
                 (saved, jumpCount) -> CompletableFuture.runAsync(() -> restore(saved, jumpCount), work));
         if (config.url().isPresent()) {

@@ -113,6 +113,9 @@ public final class TieredBroker implements Clock {
     public static final PartitionId ORDERS = new PartitionId(new TopicId(3, 4), 0);
     public static final long BEGIN_MS = 1_700_000_000_000L;
 
+    public static final CleanupConfig KEEPING_ALL =
+            new CleanupConfig(true, false, new RetentionConfig(-1, -1), CompactionConfig.DEFAULTS);
+
     /** Compacts without delay. */
     public static final CleanupConfig COMPACTED =
             new CleanupConfig(false, true, RetentionConfig.DEFAULTS, new CompactionConfig(0.01, 0, Long.MAX_VALUE, 0));
@@ -147,8 +150,7 @@ public final class TieredBroker implements Clock {
 
     private ReplicaHost host;
     private ClusterImage image = ClusterImage.empty();
-    private CleanupConfig cleanup =
-            new CleanupConfig(true, false, new RetentionConfig(-1, -1), CompactionConfig.DEFAULTS);
+    private CleanupConfig cleanup = KEEPING_ALL;
     private boolean hasWork;
     private long nowMs;
 

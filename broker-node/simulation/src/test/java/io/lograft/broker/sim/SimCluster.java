@@ -674,7 +674,7 @@ public final class SimCluster {
         return Math.min(minimum, replicasMin);
     }
 
-    CleanupConfig cleanup() {
+    public CleanupConfig cleanup() {
         return cleanup;
     }
 

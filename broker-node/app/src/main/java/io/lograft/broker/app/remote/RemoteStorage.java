@@ -11,6 +11,7 @@ import io.lograft.broker.metrics.Metric;
 import io.lograft.broker.remote.RemoteLimits;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.restore.BucketLease;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
@@ -36,6 +37,7 @@ public final class RemoteStorage implements AutoCloseable {
     private static final double MS_PER_SECOND = 1000;
 
     private final WatchedStore store;
+    private final BucketLease lease;
     private final RemoteLogs logs;
     private final RemoteReads reads;
     private final BytePace downloadPace;
@@ -51,12 +53,19 @@ public final class RemoteStorage implements AutoCloseable {
                 config.storage().directories());
         store = new WatchedStore(ObjectStores.open(config.brokerId(), config.remote(), mount), member.clocks()::wallMs);
         loop = threads.loop("remote", member.clocks());
+        StoreCalls uploads = unguardedCallsOn(threads.workers("upload", UPLOAD_THREADS));
+        lease = new BucketLease(
+                session::registration,
+                session::image,
+                loop,
+                config.remote().backupInterval(),
+                config.remote().deleteDelay().toMillis());
         RemoteContext context = new RemoteContext(
                 () -> new BrokerRef(config.brokerId(), session.brokerEpoch()),
                 session::image,
                 session::submit,
                 member.registry(),
-                new ThreadedStoreCalls(store, threads.workers("upload", UPLOAD_THREADS), counts),
+                lease.guard(uploads),
                 loop,
                 threads.workers("upload-read", Uploads.RUNNING_MAX),
                 new SecureRandom()::nextLong);
@@ -78,6 +87,9 @@ public final class RemoteStorage implements AutoCloseable {
                 loop);
         register(metrics);
         logs.start();
+        if (config.remote().url().isPresent()) {
+            lease.start(uploads);
+        }
     }
 
     /** The directories of a topic that is being purged are gone before its pointers. */
@@ -114,6 +126,11 @@ public final class RemoteStorage implements AutoCloseable {
 
     /** Calls that run on these threads, and count in the metrics. */
     public StoreCalls callsOn(Executor threads) {
+        return lease.guard(unguardedCallsOn(threads));
+    }
+
+    /** The same without the {@link BucketLease}, for checks that change none of the cluster's objects. */
+    StoreCalls unguardedCallsOn(Executor threads) {
         return new ThreadedStoreCalls(store, threads, counts);
     }
 

@@ -35,9 +35,10 @@ public record StorageInspection(RemoteStorage remote, RemoteConfig config, Clust
         return new RemoteStorageServiceApi(
                 new StorageDescriptions(
                         state, facts, member.peers(), threads.workers("storage-status", 1), clock::wallMs),
-                new StoreProbe(state.self(), url, remote.callsOn(threads.workers("probe", PROBE_THREADS)), clock),
+                new StoreProbe(
+                        state.self(), url, remote.unguardedCallsOn(threads.workers("probe", PROBE_THREADS)), clock),
                 new BucketVerifier(
-                        remote.callsOn(threads.workers("verify", VERIFICATION_THREADS)),
+                        remote.unguardedCallsOn(threads.workers("verify", VERIFICATION_THREADS)),
                         new VerifiedMetadata(state::image, member.session()::barrier),
                         clock::nowMs),
                 fatal);

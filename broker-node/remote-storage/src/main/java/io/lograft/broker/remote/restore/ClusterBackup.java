@@ -5,6 +5,7 @@ import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.NewestBackup;
 import io.lograft.broker.remote.format.RestorePoint;
+import io.lograft.broker.remote.format.SavedOffset;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.legacy.SavedProgress;
 import io.lograft.metadata.command.MetadataRecord.OriginRecord;
@@ -12,10 +13,12 @@ import io.lograft.metadata.image.ClusterImage;
 import io.lograft.metadata.ratis.MetadataBackup;
 import io.lograft.model.PartitionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +34,9 @@ record ClusterBackup(
         SavedProgress queues,
         Optional<SchemasBackup> schemas,
         List<String> notes) {
+    /** A client may commit any number, and a gap takes a segment for every 2^31 offsets. */
+    private static final long BELIEVED_OFFSET_MAX = 1L << 38;
+
     /** The metadata's backups, the oldest first. */
     static CompletableFuture<List<BackupKeys.Version>> versions(BucketReader bucket, String clusterId) {
         return bucket.store().listAll(BackupKeys.METADATA.prefix(clusterId)).thenApply(BackupKeys::versions);
@@ -127,6 +133,13 @@ record ClusterBackup(
 
     /** How far each partition is known to have come. For one without uploads, that may be far beyond its restored end. */
     ToLongFunction<PartitionId> reachedOffsets() {
-        return id -> image().remote().log(id).extent().endOffset();
+        Map<PartitionId, Long> read = Stream.concat(
+                        point.content().stream().flatMap(saved -> Stream.of(saved.groups(), saved.queues())),
+                        Stream.of(groups.offsets(), queues.offsets()))
+                .flatMap(List::stream)
+                .filter(saved -> saved.offset() <= BELIEVED_OFFSET_MAX)
+                .collect(Collectors.toMap(SavedOffset::partition, SavedOffset::offset, Math::max));
+        return id -> Math.max(
+                read.getOrDefault(id, 0L), image().remote().log(id).extent().endOffset());
     }
 }

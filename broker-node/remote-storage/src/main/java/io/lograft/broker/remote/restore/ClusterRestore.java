@@ -3,6 +3,7 @@ package io.lograft.broker.remote.restore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.lograft.access.AccessEntry;
+import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.format.SchemasBackup;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Offsets;
 import io.lograft.broker.remote.restore.ClusterRestoreSteps.Step;
@@ -53,14 +54,21 @@ public final class ClusterRestore {
     private final Schemas schemas;
     private final Optional<String> ownUrl;
     private final RestoredOffsets offsets;
+    private final CleanupConfig cleanup;
 
     private CompletableFuture<?> lastRun = completedFuture(null);
     private List<Integer> progress = List.of();
     private long progressMs;
     private long patienceMs = ABANDONED_AFTER_MS;
 
-    /** {@code ownUrl} is this broker's {@code remote.storage.url}. */
-    public ClusterRestore(RestoreContext context, Optional<String> ownUrl, RestoredOffsets offsets, Schemas schemas) {
+    /** {@code ownUrl} is this broker's {@code remote.storage.url}, and {@code cleanup} its default for topics. */
+    public ClusterRestore(
+            RestoreContext context,
+            Optional<String> ownUrl,
+            CleanupConfig cleanup,
+            RestoredOffsets offsets,
+            Schemas schemas) {
+        this.cleanup = cleanup;
         this.schemas = schemas;
         this.context = context;
         this.ownUrl = ownUrl;
@@ -210,7 +218,11 @@ public final class ClusterRestore {
         return finder.all().thenCompose(found -> {
             long numberingMs = Restoration.numberingMs(
                     backup.image(), backup.metadata().timeMs(), context.clock().wallMs());
-            RestorePlan plan = new RestorePlan(backup.image(), found, numberingMs);
+            RestorePlan plan = new RestorePlan(
+                    backup.image(),
+                    found,
+                    numberingMs,
+                    new RestoredSettings(backup.image(), image()).topicDefaults(cleanup));
             Optional<String> obstacle = finder.obstacleToTakeOver(found).filter(why -> request.getTakeOver());
             ClusterRestoreSteps steps = new ClusterRestoreSteps(
                     backup,

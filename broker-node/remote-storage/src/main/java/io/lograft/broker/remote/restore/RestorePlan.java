@@ -2,6 +2,7 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.broker.log.config.TierConfig;
 import io.lograft.broker.remote.format.Manifest;
+import io.lograft.broker.remote.format.RetentionSettings;
 import io.lograft.metadata.command.MetadataRecord.DeletedTopicRecord;
 import io.lograft.metadata.command.MetadataRecord.RemoteLogRecord;
 import io.lograft.metadata.command.MetadataRecord.TopicRecord;
@@ -36,11 +37,14 @@ final class RestorePlan {
 
     private final ClusterImage saved;
     private final int epochMin;
+    private final Map<String, String> defaults;
     private final SortedMap<String, PlannedTopic> topics = new TreeMap<>();
     private final List<PlannedTopic> deletedTopics = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    RestorePlan(ClusterImage saved, List<LogFinder.Found> found, long wallMs) {
+    /** {@code defaults} are those of the restored cluster for topics. */
+    RestorePlan(ClusterImage saved, List<LogFinder.Found> found, long wallMs, Map<String, String> defaults) {
+        this.defaults = defaults;
         this.saved = saved;
         this.epochMin = Restoration.epochAt(wallMs);
         Map<TopicId, List<StoredLog>> logs = found.stream()
@@ -76,13 +80,31 @@ final class RestorePlan {
                 logs.stream().mapToInt(log -> log.topic().partitionCount()).reduce(shape.partitionCount(), Math::max);
         int epoch = logs.stream().mapToInt(log -> log.leaderEpoch() + 2).reduce(epochMin, Math::max);
         var grown = new DeletedTopicRecord(
-                shape.topic(),
+                withFormerRetention(shape.topic(), logs),
                 partitionCount,
                 shape.replicationFactor(),
                 shape.deletedMs(),
                 shape.isPurging(),
                 shape.nextEpoch());
         return new PlannedTopic(grown.undated(epoch), logs);
+    }
+
+    /** The former brokers may have differed, so the value counts that keeps most. */
+    private TopicRecord withFormerRetention(TopicRecord topic, List<StoredLog> logs) {
+        SortedMap<String, String> kept = new TreeMap<>();
+        Map<String, String> present = new TreeMap<>(defaults);
+        for (StoredLog log : logs) {
+            kept.putAll(RetentionSettings.neededBeside(present, log.topic().settings()));
+            present.putAll(kept);
+        }
+        kept.keySet().removeAll(topic.configs().keySet());
+        if (!kept.isEmpty()) {
+            notes.add("topic " + topic.name()
+                    + " gets the values that held last as its own settings, because this cluster's defaults could delete its records: "
+                    + kept);
+        }
+        kept.putAll(topic.configs());
+        return topic.with(kept, topic.growth());
     }
 
     /** A topic that was created after the backup is described by its manifests. */

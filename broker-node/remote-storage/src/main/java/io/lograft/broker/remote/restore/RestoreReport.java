@@ -87,7 +87,7 @@ final class RestoreReport {
         if (backup.schemas().isPresent() || (!hadRegistry && validated.isEmpty())) {
             return Optional.empty();
         }
-        String note = "there is no backup of the schemas, so a new schema may get an id that restored records use;"
+        String note = "there is no backup of the schemas, so the restored records that use them cannot be decoded;"
                 + " import the schemas with their ids before producers start";
         return Optional.of(
                 validated.isEmpty()

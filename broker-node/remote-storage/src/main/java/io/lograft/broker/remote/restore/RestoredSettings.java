@@ -2,9 +2,12 @@ package io.lograft.broker.remote.restore;
 
 import io.lograft.access.AccessEntry;
 import io.lograft.access.StoredPassword;
+import io.lograft.broker.log.config.CleanupConfig;
+import io.lograft.broker.remote.format.RetentionSettings;
 import io.lograft.metadata.codec.CommandParts;
 import io.lograft.metadata.command.MetadataCommand;
 import io.lograft.metadata.command.SettingsOwner;
+import io.lograft.metadata.control.RuntimeSettings;
 import io.lograft.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +32,13 @@ record RestoredSettings(ClusterImage saved, ClusterImage present) {
             }
         }
         return commands;
+    }
+
+    /** What holds for a topic without settings of its own once these are restored, at brokers with this configuration. */
+    Map<String, String> topicDefaults(CleanupConfig configured) {
+        Map<String, String> defaults = RuntimeSettings.topicDefaults(saved, SettingsOwner.ALL_BROKERS);
+        defaults.putAll(RuntimeSettings.topicDefaults(present, SettingsOwner.ALL_BROKERS));
+        return RetentionSettings.completed(defaults, configured);
     }
 
     /** In parts that fit into a command. */

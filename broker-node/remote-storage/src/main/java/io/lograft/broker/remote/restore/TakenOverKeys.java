@@ -4,6 +4,7 @@ import io.lograft.broker.concurrent.GracePeriod;
 import io.lograft.broker.remote.backup.RestorePoints;
 import io.lograft.broker.remote.format.BackupKeys;
 import io.lograft.broker.remote.format.Downloads;
+import io.lograft.broker.remote.format.LeaseKey;
 import io.lograft.broker.remote.format.RemoteKeys;
 import io.lograft.broker.remote.format.RemoteObject;
 import io.lograft.broker.remote.store.ObjectStore;
@@ -104,6 +105,7 @@ public final class TakenOverKeys {
     private CompletableFuture<List<Void>> sweepCluster(String clusterId) {
         return deleteBelow(BackupKeys.ofCluster(clusterId))
                 .thenCompose(done -> deleteBelow(RestoreNumbers.prefix(clusterId)))
+                .thenCompose(done -> deleteBelow(LeaseKey.prefix(clusterId)))
                 .thenCompose(done -> context.bucket().eachPartition(clusterId, this::sweepPartition));
     }
 

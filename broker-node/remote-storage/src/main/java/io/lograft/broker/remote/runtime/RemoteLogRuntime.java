@@ -9,6 +9,7 @@ import io.lograft.broker.remote.format.Downloads;
 import io.lograft.broker.remote.format.Manifest;
 import io.lograft.broker.remote.format.ManifestCodec;
 import io.lograft.broker.remote.format.RemoteKeys;
+import io.lograft.broker.remote.format.RetentionSettings;
 import io.lograft.broker.remote.store.ObjectStore;
 import io.lograft.broker.remote.store.StoreException;
 import io.lograft.broker.remote.store.WatchedStore;
@@ -119,7 +120,11 @@ final class RemoteLogRuntime {
             driver.on(new RemoteEvent.Looked(
                     log,
                     image.remote().log(partition.id()),
-                    new Manifest.Topic(name, topic.partitions().size(), topic.replicationFactor(), topic.ownSettings()),
+                    new Manifest.Topic(
+                            name,
+                            topic.partitions().size(),
+                            topic.replicationFactor(),
+                            RetentionSettings.completed(topic.ownSettings(), log.cleanup())),
                     context.loop().clock().wallMs(),
                     deleted.filter(marker -> !marker.hasTail(partition.id().partition()))
                             .isPresent()));

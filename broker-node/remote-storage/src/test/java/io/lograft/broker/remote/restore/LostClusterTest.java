@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lograft.access.BlockedUser;
+import io.lograft.broker.log.config.CleanupConfig;
 import io.lograft.broker.remote.TieredBroker;
 import io.lograft.broker.remote.backup.Backups;
 import io.lograft.broker.remote.backup.SchemaSeries;
@@ -65,6 +66,7 @@ final class LostClusterTest {
 
     private final List<SchemasBackup> schemas = new ArrayList<>();
     private final Map<String, ErrorCode> refusals = new TreeMap<>();
+    private CleanupConfig cleanup = TieredBroker.KEEPING_ALL;
 
     @BeforeEach
     void backUpAndStartAnEmptyCluster() {
@@ -121,13 +123,15 @@ final class LostClusterTest {
                 return commit("queue " + queue, saved);
             }
         };
-        return new ClusterRestore(RestoreRig.context(second), Optional.of(URL), coordinators, (saved, jumpCount) -> {
-            if (refusals.containsKey("schemas")) {
-                return CompletableFuture.failedFuture(new RestoreException(refusals.get("schemas"), "an id is taken"));
-            }
-            schemas.add(saved);
-            return CompletableFuture.completedFuture(null);
-        });
+        return new ClusterRestore(
+                RestoreRig.context(second), Optional.of(URL), cleanup, coordinators, (saved, jumpCount) -> {
+                    if (refusals.containsKey("schemas")) {
+                        return CompletableFuture.failedFuture(
+                                new RestoreException(refusals.get("schemas"), "an id is taken"));
+                    }
+                    schemas.add(saved);
+                    return CompletableFuture.completedFuture(null);
+                });
     }
 
     private RestoreClusterResponse run(RestoreClusterRequest.Builder request) {
@@ -517,6 +521,18 @@ final class LostClusterTest {
 
         assertThat(second.objects()).isNotEmpty();
         assertThat(second.readFrom(30)).hasSize(130).containsAll(range(30, 150));
+    }
+
+    @Test
+    void aTopicKeepsTheFormerDefaultsWhereTheNewOnesWouldDeleteRecords() {
+        cleanup = TieredBroker.COMPACTED;
+
+        assertThat(run(from(URL)).getNotesList()).singleElement().asString().contains("retention.ms=-1");
+
+        assertThat(second.image().topic("orders").orElseThrow().configs())
+                .containsEntry("retention.ms", "-1")
+                .containsEntry("cleanup.policy", "delete")
+                .doesNotContainKey("retention.bytes");
     }
 
     @Test

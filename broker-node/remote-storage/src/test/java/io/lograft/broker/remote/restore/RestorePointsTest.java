@@ -253,7 +253,7 @@ final class RestorePointsTest {
         RemoteExtent extent = new RemoteExtent(false, startOffset, endOffset, 1, 1, 1, List.of());
         return new OffsetPlan(
                 backup(),
-                new RestorePlan(backup().image(), List.of(), broker.wallMs()).topics(),
+                new RestorePlan(backup().image(), List.of(), broker.wallMs(), Map.of()).topics(),
                 new TreeMap<>(Map.of(ORDERS, extent, new PartitionId(ORDERS.topic(), 1), extent)));
     }
 

@@ -322,7 +322,7 @@ final class S3StoreTest {
 
     @Test
     void requestsGoThroughTheConfiguredProxy() throws StoreException {
-        proxy.answers(200, "", "ETag", "\"x\"");
+        proxy.answers(200, "", "ETag", "\"5d41402abc4b2a76b9719d911017c592\"");
 
         open(Optional.of(stub.address()), AwsClients.http(Optional.of(proxy.address())), AwsClients.CALL_MAX)
                 .put("a", HELLO);

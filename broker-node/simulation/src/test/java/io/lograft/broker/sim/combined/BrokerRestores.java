@@ -53,7 +53,7 @@ final class BrokerRestores {
         this.session = process.member().session();
         CombinedRun run = cluster.run();
         Executor work = process.threads().workers("restore", 2);
-        StoreCalls store = run.bucket().callsOf(process);
+        StoreCalls store = broker.store();
         BackupContext backing = new BackupContext(process.brokerId(), session::image, store, loop, work);
         CoordinatedOffsets coordinated =
                 new CoordinatedOffsets(groups::snapshots, broker.queues()::snapshots, session::image);
@@ -85,6 +85,7 @@ final class BrokerRestores {
         clusters = new ClusterRestore(
                 context,
                 Optional.of(URL),
+                cluster.sim().cleanup(),
                 new OffsetDelivery(broker.shareGroups(), process.member().peers(), context),
                 (schemas, jumpCount) -> CompletableFuture.completedFuture(null));
         TakenOverKeys takenOver = new TakenOverKeys(

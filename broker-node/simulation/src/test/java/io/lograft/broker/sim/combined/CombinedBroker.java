@@ -33,6 +33,7 @@ import io.lograft.broker.queue.service.QueueNames;
 import io.lograft.broker.queue.service.ShareGroups;
 import io.lograft.broker.remote.backup.LedParts;
 import io.lograft.broker.remote.read.RemoteReads;
+import io.lograft.broker.remote.restore.BucketLease;
 import io.lograft.broker.remote.runtime.RemoteContext;
 import io.lograft.broker.remote.runtime.RemoteLogs;
 import io.lograft.broker.remote.runtime.Uploads;
@@ -67,6 +68,7 @@ import io.lograft.model.InternalTopic;
 import io.lograft.model.PartitionId;
 import io.lograft.record.SentSequences;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +111,16 @@ final class CombinedBroker {
         session = member.session();
         facts = new ImageFacts(session::image);
         barrier = () -> session.barrier().thenAccept(index -> {});
-        store = run.bucket().callsOf(process);
+
         remoteLoop = process.threads().loop("remote", member.clocks());
+        BucketLease lease = new BucketLease(
+                session::registration,
+                session::image,
+                remoteLoop,
+                Duration.ofSeconds(1),
+                run.remoteSettings().topicDeleteDelayMs());
+        lease.start(run.bucket().callsOf(process));
+        store = lease.guard(run.bucket().callsOf(process));
         loops = process.threads().loops("coordinator", 1, member.clocks());
         uploads = startUploads();
         RemoteReads remote = new RemoteReads(store, CACHE_BYTES, BytePace.unlimited(), remoteLoop);
@@ -126,6 +136,10 @@ final class CombinedBroker {
         queues = queueLeaders();
         restores = new BrokerRestores(cluster, this, groupCoordinators, remoteLoop);
         run.mistake().watchReplicas(run.world(), process);
+    }
+
+    StoreCalls store() {
+        return store;
     }
 
     private RemoteLogs startUploads() {

@@ -1,0 +1,231 @@
+package io.lograft.broker.remote.restore;
+
+import io.lograft.broker.concurrent.Clock;
+import io.lograft.broker.concurrent.EventLoop;
+import io.lograft.broker.remote.format.LeaseKey;
+import io.lograft.broker.remote.store.ObjectStore;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this cluster from harming another one that is running. Each cluster renews a {@link LeaseKey}, and the calls that
+ * {@link #guard} returns look at the leases first:
+ *
+ * <ul>
+ *   <li>A started copy of the brokers' files has the same id, and so the same keys. A broker that finds such a twin at its
+ *       start writes nothing, and no broker deletes anything beside one.
+ *   <li>After a take-over, a former cluster's keys stay while it, or another cluster that was restored from it, has run
+ *       within the delay of deletions.
+ * </ul>
+ *
+ * <p>Safe for use by several threads.
+ */
+public final class BucketLease {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketLease.class);
+
+    /** A lease outlasts so many intervals, for a store that is down or a clock that is wrong. */
+    private static final int INTERVALS = 10;
+
+    private static final long LOOK_MS = 1_000;
+    private static final long INTERVAL_MS_MAX = 60_000;
+
+    private final Supplier<BrokerRef> registration;
+    private final Supplier<ClusterImage> metadata;
+    private final EventLoop loop;
+    private final long intervalMs;
+    private final long deleteDelayMs;
+
+    /** Until then this broker counts as having no twin. It is the least value until a listing has shown that. */
+    private volatile long aloneUntilMs = Long.MIN_VALUE;
+
+    private volatile long renewAtMs = Long.MIN_VALUE;
+
+    public BucketLease(
+            Supplier<BrokerRef> registration,
+            Supplier<ClusterImage> metadata,
+            EventLoop loop,
+            Duration backupInterval,
+            long deleteDelayMs) {
+        this.registration = registration;
+        this.metadata = metadata;
+        this.loop = loop;
+        this.intervalMs = Math.clamp(backupInterval.toMillis(), LOOK_MS, INTERVAL_MS_MAX);
+        this.deleteDelayMs = deleteDelayMs;
+    }
+
+    /** Renews the lease while this is the first live broker, and until the loop is closed. */
+    public void start(StoreCalls unguarded) {
+        loop.scheduleEvery(LOOK_MS, () -> {
+            ClusterImage image = metadata.get();
+            BrokerRef self = registration.get();
+            if (clock().nowMs() >= renewAtMs
+                    && image.metadataVersion() >= MetadataVersion.BROKER_HEALTH
+                    && !image.remote().logs().isEmpty()
+                    && image.isFirstLive(self.id())) {
+                image.broker(self.id())
+                        .filter(own -> own.epoch() == self.epoch())
+                        .ifPresent(own -> renew(unguarded, image, own));
+            }
+        });
+    }
+
+    private void renew(StoreCalls store, ClusterImage image, BrokerImage own) {
+        renewAtMs = Long.MAX_VALUE;
+        LeaseKey lease = new LeaseKey(
+                image.clusterId(),
+                clock().wallMs() + INTERVALS * intervalMs,
+                own.id(),
+                image.index(),
+                own.incarnation().toString(),
+                image.remote().origin().map(MetadataRecord.OriginRecord::source).orElse(""));
+
+        var unused = leasesOf(store, image.clusterId())
+                .thenCompose(former -> guard(store)
+                        .put(lease.key(), List.of(ByteBuffer.allocate(1)))
+                        .thenApply(stored -> former.stream()
+                                .filter(one -> !one.equals(lease) && !isOfRunningTwin(one))
+                                .map(LeaseKey::key)
+                                .limit(ObjectStore.KEYS_MAX)
+                                .toList()))
+                .thenCompose(spent -> spent.isEmpty() ? CompletableFuture.completedFuture(null) : store.delete(spent))
+                .whenComplete((done, failure) -> {
+                    renewAtMs = clock().nowMs() + intervalMs;
+                    if (failure != null) {
+                        LOG.warn(
+                                "cannot renew this cluster's lease in remote storage: {}",
+                                StoreException.unwrap(failure).getMessage());
+                    }
+                });
+    }
+
+    public StoreCalls guard(StoreCalls store) {
+        return new Guarded(store);
+    }
+
+    private static CompletableFuture<List<LeaseKey>> leasesOf(StoreCalls store, String clusterId) {
+        return store.listAll(LeaseKey.prefix(clusterId))
+                .thenApply(keys -> keys.stream()
+                        .flatMap(one -> LeaseKey.parse(one.key()).stream())
+                        .toList());
+    }
+
+    private boolean isOfRunningTwin(LeaseKey lease) {
+        return lease.untilMs() > clock().wallMs() && lease.isOfTwin(metadata.get());
+    }
+
+    private CompletableFuture<Void> requireNoTwin(StoreCalls store) {
+        if (clock().nowMs() < aloneUntilMs) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return leasesOf(store, metadata.get().clusterId()).thenCompose(this::requireNoTwinAmong);
+    }
+
+    private CompletableFuture<Void> requireNoTwinAmong(List<LeaseKey> leases) {
+        return refuseFor(
+                        leases.stream().filter(this::isOfRunningTwin),
+                        "another cluster with this id uses remote storage; stop the copy, or give it another remote.storage.url")
+                .thenRun(() -> aloneUntilMs = clock().nowMs() + intervalMs);
+    }
+
+    private CompletableFuture<Void> requireNoReader(StoreCalls store, List<String> keys) {
+        String own = metadata.get().clusterId();
+        Set<String> readers = new TreeSet<>();
+        keys.forEach(key -> readers.add(key.split("/", 2)[0]));
+        readers.remove(own);
+        if (readers.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return new BucketReader(store)
+                .directories()
+                .thenCompose(clusters -> Turns.each(clusters, 1, cluster -> leasesOf(store, cluster)))
+                .thenApply(all -> all.stream()
+                        .flatMap(List::stream)
+                        .filter(lease -> !lease.clusterId().equals(own))
+                        .toList())
+                .thenCompose(leases -> refuseFor(
+                        withDescendants(readers, leases)
+                                .filter(lease -> clock().wallMs() - lease.untilMs() < deleteDelayMs),
+                        "a cluster that needs these objects has run within remote.storage.delete.delay.ms"));
+    }
+
+    /** The leases of these clusters, and of all that go back to one of them. */
+    private static Stream<LeaseKey> withDescendants(Set<String> clusters, List<LeaseKey> leases) {
+        Set<String> more = new TreeSet<>(clusters);
+        leases.stream()
+                .filter(lease -> clusters.contains(lease.source()))
+                .forEach(lease -> more.add(lease.clusterId()));
+        return more.equals(clusters)
+                ? leases.stream().filter(lease -> clusters.contains(lease.clusterId()))
+                : withDescendants(more, leases);
+    }
+
+    private static CompletableFuture<Void> refuseFor(Stream<LeaseKey> leases, String why) {
+        return leases.findFirst()
+                .map(lease -> CompletableFuture.<Void>failedFuture(
+                        new StoreException(StoreException.Kind.UNAVAILABLE, why + ". Its lease is " + lease.key())))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private Clock clock() {
+        return loop.clock();
+    }
+
+    private final class Guarded implements StoreCalls {
+        private final StoreCalls store;
+
+        Guarded(StoreCalls store) {
+            this.store = store;
+        }
+
+        @Override
+        public CompletableFuture<Void> put(String key, List<ByteBuffer> parts) {
+            if (aloneUntilMs > Long.MIN_VALUE) {
+                return store.put(key, parts);
+            }
+            // A write destroys nothing, so it is tried if the listing fails. Its own failure then tells what is wrong.
+            return leasesOf(store, metadata.get().clusterId())
+                    .handle((leases, failure) -> failure == null
+                            ? requireNoTwinAmong(leases)
+                            : CompletableFuture.<Void>completedFuture(null))
+                    .thenCompose(verdict -> verdict)
+                    .thenCompose(alone -> store.put(key, parts));
+        }
+
+        @Override
+        public CompletableFuture<Void> delete(List<String> keys) {
+            return requireNoTwin(store)
+                    .thenCompose(alone -> requireNoReader(store, keys))
+                    .thenCompose(unread -> store.delete(keys));
+        }
+
+        @Override
+        public CompletableFuture<byte[]> get(String key) {
+            return store.get(key);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> get(String key, long position, int sizeBytes) {
+            return store.get(key, position, sizeBytes);
+        }
+
+        @Override
+        public CompletableFuture<List<ObjectStore.Listed>> list(String prefix, String afterKey) {
+            return store.list(prefix, afterKey);
+        }
+    }
+}

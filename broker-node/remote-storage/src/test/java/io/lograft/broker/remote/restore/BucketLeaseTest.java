@@ -1,0 +1,128 @@
+package io.lograft.broker.remote.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lograft.broker.remote.TieredBroker;
+import io.lograft.broker.remote.format.LeaseKey;
+import io.lograft.broker.remote.store.StoreCalls;
+import io.lograft.broker.remote.store.StoreException;
+import io.lograft.metadata.command.BrokerRef;
+import io.lograft.metadata.command.MetadataRecord;
+import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.metadata.image.BrokerImage;
+import io.lograft.metadata.image.ClusterImage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The original cluster renews its lease each second. The other clusters share its store and its clock. */
+final class BucketLeaseTest {
+    private static final long DELAY_MS = 30_000;
+    private static final List<ByteBuffer> BYTE = List.of(ByteBuffer.allocate(1));
+
+    private final TieredBroker original = RestoreRig.tiered();
+    private final StoreCalls store = RestoreRig.bucket(original).store();
+    private boolean isRunning = true;
+    private ClusterImage copied;
+    private StoreCalls ofOriginal;
+    private List<String> objects;
+
+    @BeforeEach
+    void copyTheFilesAndRunOn() {
+        RestoreRig.upload(original, 10);
+        copied = original.image();
+        ofOriginal = start(() -> isRunning ? original.image() : ClusterImage.empty());
+        RestoreRig.upload(original, 30);
+        objects = RestoreRig.keys(original, "cluster/", ".log");
+    }
+
+    private StoreCalls start(Supplier<ClusterImage> image) {
+        BrokerRef self = image.get().broker(RestoreRig.SELF).orElseThrow().ref();
+        BucketLease lease = new BucketLease(() -> self, image, original.loop(), Duration.ofSeconds(1), DELAY_MS);
+        lease.start(store);
+        return lease.guard(store);
+    }
+
+    private StoreCalls restartWith(ClusterImage image) {
+        BrokerImage former = image.broker(RestoreRig.SELF).orElseThrow();
+        long epoch = image.index() + 1;
+        ClusterImage registered = image.apply(
+                epoch,
+                List.of(new MetadataRecord.BrokerRecord(
+                        former.id(),
+                        epoch,
+                        new UUID(2, 2),
+                        former.address(),
+                        former.directories(),
+                        false,
+                        false,
+                        epoch)));
+        return start(() -> registered);
+    }
+
+    private StoreCalls restore(String clusterId) {
+        List<MetadataRecord> records = new ArrayList<>(copied.toRecords());
+        records.replaceAll(record -> record instanceof MetadataRecord.ClusterRecord
+                ? new MetadataRecord.ClusterRecord(clusterId, MetadataVersion.LATEST)
+                : record);
+        records.add(new MetadataRecord.OriginRecord("cluster", true, List.of(), 0));
+        ClusterImage image = ClusterImage.empty().apply(1, records);
+        return start(() -> image);
+    }
+
+    private static void assertRefused(CompletableFuture<Void> call, String why) {
+        assertThat(call.exceptionNow()).isInstanceOf(StoreException.class).hasMessageContaining(why);
+    }
+
+    @Test
+    void aStartedCopyChangesNothingUntilTheOriginalIsGone() {
+        StoreCalls copy = restartWith(copied);
+        original.pass(60_000);
+
+        assertRefused(copy.delete(objects), "another cluster with this id");
+        assertRefused(copy.put("cluster/a", BYTE), "another cluster with this id");
+        assertThat(original.store.objects.keySet()).containsAll(objects);
+        assertThat(ofOriginal.delete(objects)).isCompleted();
+
+        isRunning = false;
+        original.pass(15_000);
+        assertThat(copy.put("cluster/a", BYTE)).isCompleted();
+        assertThat(RestoreRig.keys(original, LeaseKey.prefix("cluster"), "")).hasSize(1);
+    }
+
+    @Test
+    void aRestartedBrokerIsNoTwin() {
+        isRunning = false;
+
+        assertThat(restartWith(original.image()).delete(objects)).isCompleted();
+    }
+
+    @Test
+    void aTakeOverWaitsUntilTheOriginalHasBeenGoneForTheDelay() {
+        StoreCalls second = restore("second");
+        original.pass(2 * DELAY_MS);
+        isRunning = false;
+        original.pass(DELAY_MS);
+        assertRefused(second.delete(objects), "cluster/lease/");
+
+        original.pass(11_000);
+        assertThat(second.delete(objects)).isCompleted();
+    }
+
+    @Test
+    void aTakeOverSparesWhatAnotherRestoredClusterReads() {
+        isRunning = false;
+        StoreCalls second = restore("second");
+        restore("third");
+        original.pass(2 * DELAY_MS);
+
+        assertRefused(second.delete(objects), "third/lease/");
+        assertThat(second.delete(List.of("second/a"))).isCompleted();
+    }
+}
