@@ -721,6 +721,7 @@ type Uploads = {
   localStart: number;
   remoteEnd: number;
   remoteBytes: number;
+  offsetGaps: number[];
 };
 type User = {
   user: string;

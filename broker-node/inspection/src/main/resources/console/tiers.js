@@ -26,9 +26,11 @@ export function tiers(rows) {
 }
 
 /** The partition's offsets from its start to its end, divided by where the records are. @param {Partition} one */
-function bar({ logStart, localStart = 0, remoteEnd = 0, logEnd }) {
-  const bothEnd = Math.max(localStart, remoteEnd);
-  const counts = [localStart - (logStart ?? 0), bothEnd - localStart, (logEnd ?? 0) - bothEnd];
+function bar({ logStart, localStart = 0, remoteEnd = 0, logEnd, offsetGaps = [] }) {
+  /** Without the offsets that a restore has skipped. @param {number} offset */
+  const below = (offset) => offsetGaps.reduce((sum, bound, at) => sum + (-1) ** at * Math.min(bound, offset), offset);
+  const bothEnd = below(Math.max(localStart, remoteEnd));
+  const counts = [below(localStart) - below(logStart ?? 0), bothEnd - below(localStart), below(logEnd ?? 0) - bothEnd];
   const parts = Object.entries(TIERS)
     .map(([tier, text], index) => ({
       tier,

@@ -20,9 +20,8 @@ import picocli.CommandLine.Parameters;
 
 /** The verbs that take a restore point, and that bring a deleted topic or a lost cluster back from remote storage. */
 final class RestoreCommands {
-    private static final String REUSED_OFFSETS =
-            "the offsets after each end are used again, so a named producer that takes"
-                    + " its sequences from them needs a new name";
+    private static final String SKIPPED_OFFSETS =
+            "from metadata version 7 on, new records follow a gap of offsets, so that no lost record's offset is used again";
 
     private record TopicOutcome(@Json.Flat TopicRow topic, List<RiskWords.Risk> groupsAtRisk, List<String> notes) {}
 
@@ -107,7 +106,7 @@ final class RestoreCommands {
                             "note: groups and queues find the old records only under the new name; for a queue, run:"
                                     + " lograft queue alter QUEUE --add-topic " + topic.name());
                 }
-                out.println("note: " + REUSED_OFFSETS);
+                out.println("note: " + SKIPPED_OFFSETS);
                 RiskWords.lines(report.groupsAtRisk()).forEach(out::println);
             });
         }
@@ -196,7 +195,7 @@ final class RestoreCommands {
             return Result.of(json, out -> {
                 restored.contents().ifPresent(contents -> print(restored.sourceClusterId(), contents, out));
                 restored.notes().forEach(note -> out.println("note: " + note));
-                restored.contents().ifPresent(contents -> out.println("note: " + REUSED_OFFSETS));
+                restored.contents().ifPresent(contents -> out.println("note: " + SKIPPED_OFFSETS));
                 RiskWords.lines(restored.groupsAtRisk()).forEach(out::println);
                 out.println(outcome(restored));
             });

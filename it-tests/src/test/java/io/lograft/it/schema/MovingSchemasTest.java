@@ -183,7 +183,7 @@ class MovingSchemasTest {
 
         assertThat(everything(west)).isEqualTo(before);
         assertThat(atWest.runs("schema config money")).contains("FULL", "READONLY");
-        assertThat(at(west).register("after", labelled("after")).id()).isEqualTo(highest + 1);
+        assertThat(at(west).register("after", labelled("after")).id()).isGreaterThan(highest + 10_000);
     }
 
     private static boolean hasBackup(Path bucket, String text) throws IOException {

@@ -14,6 +14,7 @@ import io.lograft.it.fixtures.Operator;
 import io.lograft.it.remote.S3Program;
 import io.lograft.it.remote.S3Server;
 import io.lograft.metadata.command.MetadataVersion;
+import io.lograft.model.OffsetGaps;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -96,10 +97,10 @@ class ClusterRestoreTest {
         restoreCluster();
         assertHas(uploaded, prices);
         assertThat(read(new Operator(brokers, alice.toString()), "orders")).isEqualTo(uploaded);
-        operator.sees("group describe billing", "scratch +0 +0 +0 ");
+        operator.sees("group describe billing", "scratch +0 +0 +2000000000 +0 ");
         write("orders", 220, 240);
         write("prices", 20, 25);
-        awaitUploads("orders", 240);
+        awaitUploads("orders", 2 * (2 * OffsetGaps.STEP + 10));
         assertThat(read(operator, "orders")).hasSize(230).containsAll(uploaded);
         assertThat(read(operator, "prices")).hasSize(25).containsAll(prices);
         operator.awaitsHealth();
@@ -166,6 +167,11 @@ class ClusterRestoreTest {
         operator.runs("metadata save", backup);
         write("orders", 20, 400);
         awaitUploads("orders", 400);
+        operator.runs("topic create later -p 1 -r 1" + UPLOADS);
+        write("later", 0, 5);
+        awaitUploads("later", 5);
+        operator.runs("topic alter later -c remote.upload.interval.ms=3600000");
+        write("later", 5, 8);
         Eventually.holds(
                 Operator.WAIT,
                 "later records are only in the bucket",
@@ -180,10 +186,12 @@ class ClusterRestoreTest {
         String elsewhere = " --set remote.storage.url=" + S3Server.URL + "-other";
         assertThat(operator.tries(restore + elsewhere).err())
                 .contains("has nothing of cluster", "--without-remote-storage");
-        assertThat(operator.runs(restore)).contains("brought up to date from remote storage: 2 partitions");
+        assertThat(operator.runs(restore))
+                .contains("brought up to date from remote storage: 3 partitions", "topic later is newer");
 
         brokers.restart(brokers.ids());
         operator.sees("metadata resume", "leaders were elected");
+        assertThat(read(operator, "later")).hasSize(8);
         assertThat(read(operator, "orders"))
                 .isEqualTo(IntStream.range(0, 400)
                         .mapToObj(ClusterRestoreTest::value)
@@ -224,11 +232,11 @@ class ClusterRestoreTest {
                 .toList();
     }
 
-    private void awaitUploads(String topic, int recordCount) {
+    private void awaitUploads(String topic, long sumOfEnds) {
         Eventually.holds(
                 Operator.WAIT,
                 () -> topic + " is uploaded: " + operator.tries("storage status " + topic),
-                () -> sum(topic, partition -> partition.remote().end()) == recordCount);
+                () -> sum(topic, partition -> partition.remote().end()) == sumOfEnds);
     }
 
     /** Over the partitions, as {@code storage status} shows them. */

@@ -52,7 +52,7 @@ public final class ClusterJson {
             String state,
             @Json.Flat Optional<Uploads> uploads) {}
 
-    public record Uploads(long localStart, long remoteEnd, long remoteBytes) {}
+    public record Uploads(long localStart, long remoteEnd, long remoteBytes, List<Long> offsetGaps) {}
 
     private ClusterJson() {}
 
@@ -105,7 +105,11 @@ public final class ClusterJson {
                 partition.reassignment(),
                 state(topic, partition),
                 log.flatMap(TopicDescription.Log::remote)
-                        .map(remote -> new Uploads(remote.localStart(), remote.end(), remote.sizeBytes())));
+                        .map(remote -> new Uploads(
+                                remote.localStart(),
+                                remote.end(),
+                                remote.sizeBytes(),
+                                log.orElseThrow().gaps().bounds())));
     }
 
     /** True if the partition's leader has answered, and a transaction keeps readers from its high watermark. */
