@@ -6,7 +6,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * Polls whenever it has no more records; ends when the consumer is closed or its thread interrupted. For one thread.
+ * Polls one record at a time, so that commits, seeks and pauses in the loop find no record that is polled but unseen.
+ * Ends when the consumer is closed or its thread interrupted. For one thread.
  */
 final class RecordIterator implements Iterator<ConsumerRecord> {
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -25,7 +26,7 @@ final class RecordIterator implements Iterator<ConsumerRecord> {
                 return false;
             }
             try {
-                polled = consumer.poll(POLL).iterator();
+                polled = consumer.poll(POLL, 1).iterator();
             } catch (IllegalStateException e) {
                 if (!consumer.isEnding()) {
                     throw e;

@@ -91,6 +91,21 @@ class RecordStyleTest {
     }
 
     @Test
+    void commitsInAndAfterALoopCoverOnlyTheRecordsThatItHasSeen() {
+        for (ConsumerRecord record : consumer.records()) {
+            if (record.offset() == 50) {
+                break;
+            }
+            consumer.commit();
+            assertThat(fake.groups.committed(PARTITION)).isEqualTo(record.offset() + 1);
+        }
+        assertThat(consumer.records().iterator().next().offset()).isEqualTo(51);
+        consumer.close();
+
+        assertThat(fake.groups.committed(PARTITION)).isEqualTo(52);
+    }
+
+    @Test
     void anIteratorGoesOnUntilTheConsumerIsClosed() {
         List<Long> offsets = new ArrayList<>();
         for (ConsumerRecord record : consumer.records()) {
