@@ -88,7 +88,7 @@ public final class Consumer implements AutoCloseable {
         };
         LogEdge outOfRange = options.offsetReset() == OffsetReset.FROM_NOW_ON ? LogEdge.EARLIEST : reset;
         this.runtime = session.consumer(new ConsumerRuntime.Settings(
-                options.prefetchBytes(),
+                () -> memory.prefetchBytes(options.prefetchBytes()),
                 options.partitionBytesMax(),
                 outOfRange,
                 memory::tryTake,
@@ -358,8 +358,8 @@ public final class Consumer implements AutoCloseable {
 
     /**
      * The records one by one, by polls as they are needed; waits for more until the consumer is closed or its thread
-     * interrupted. A {@link #commit()} in between counts all that was polled; commit the offsets of the handled records
-     * instead.
+     * interrupted. A commit, also that of {@link #close}, covers the records up to the one for which {@code hasNext} was
+     * last true, which in a for loop is the current one.
      */
     public Iterable<ConsumerRecord> records() {
         return () -> new RecordIterator(this);
@@ -381,6 +381,14 @@ public final class Consumer implements AutoCloseable {
         manual.beginAdded();
         warnings.check(assigned.byName().keySet(), group);
         assigned.requirePositions();
+    }
+
+    /**
+     * Tells the listener instead of the log why records do not come, as when a partition has no leader. It is called
+     * inside {@link #poll}.
+     */
+    public void onWarning(java.util.function.Consumer<String> listener) {
+        warnings.sendTo(listener);
     }
 
     /** Makes a poll that waits, or else the next one, return. May be called from any thread. */

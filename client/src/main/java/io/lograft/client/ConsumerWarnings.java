@@ -25,11 +25,16 @@ final class ConsumerWarnings {
     private final Session session;
     private final ConsumerRuntime runtime;
     private final WarningSchedule troubles = new WarningSchedule();
+    private java.util.function.Consumer<String> listener = LOG::warn;
     private long checkedNs = System.nanoTime();
 
     ConsumerWarnings(Session session, ConsumerRuntime runtime) {
         this.session = session;
         this.runtime = runtime;
+    }
+
+    void sendTo(java.util.function.Consumer<String> other) {
+        listener = other;
     }
 
     /** Looks whether all is well; {@code group} is null for a consumer without one. */
@@ -64,7 +69,7 @@ final class ConsumerWarnings {
                     .ifPresent(failure -> wrong.putIfAbsent(
                             partition.toString(), "partition " + partition + " cannot be read, retrying: " + failure));
         }
-        troubles.dueWarnings(wrong, ClientLoop.nowMs()).forEach(LOG::warn);
+        troubles.dueWarnings(wrong, ClientLoop.nowMs()).forEach(listener);
     }
 
     private static boolean hasNoLeader(ClusterView view, TopicPartition partition) {

@@ -32,6 +32,11 @@ public interface ReadMemory {
     /** The most that is ever granted. A poll fails with RECORD_TOO_LARGE at a batch that needs more. */
     long bytesMax();
 
+    /** How much the consumer may fetch ahead now, given its {@link ConsumerOptions#prefetchBytes}. */
+    default long prefetchBytes(long configured) {
+        return configured;
+    }
+
     /** True while the client for whom the consumer reads takes no more records. Descriptions of the group show it. */
     default boolean isOutOfCredit() {
         return false;

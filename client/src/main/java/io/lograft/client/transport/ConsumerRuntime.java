@@ -32,6 +32,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Runs the readers of one consumer's partitions: keeps a fetch session with each broker that it reads from, and fills a queue
@@ -72,7 +73,7 @@ public final class ConsumerRuntime {
      * @param rack whose followers are read instead of leaders elsewhere; empty for none
      */
     public record Settings(
-            long prefetchBytes,
+            LongSupplier prefetchBytes,
             int maxPartitionBytes,
             LogEdge outOfRange,
             LongPredicate takeMemory,
@@ -425,8 +426,9 @@ public final class ConsumerRuntime {
             return present;
         }
         int brokers = Math.max(1, metadata.view().brokers().size());
-        FetchCredit credit =
-                credits.computeIfAbsent(broker, b -> new FetchCredit(Math.max(1, settings.prefetchBytes() / brokers)));
+        FetchCredit credit = credits.computeIfAbsent(
+                broker,
+                b -> new FetchCredit(() -> Math.max(1, settings.prefetchBytes().getAsLong() / brokers)));
         FetchStream opened =
                 new FetchStream(this, broker, connections.channelTo(broker), credit, settings.maxPartitionBytes());
         streams.put(broker, opened);

@@ -1,24 +1,23 @@
 package io.lograft.broker.gateway;
 
+import io.lograft.broker.gateway.PendingPublishes.PublishResults;
 import io.lograft.proto.v1.PublishBatchRequest;
 import io.lograft.proto.v1.PublishBatchResponse;
 import io.lograft.proto.v1.PublishOneRequest;
 import io.lograft.proto.v1.PublishRequest;
 import io.lograft.proto.v1.PublishResponse;
-import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * The messages of Publish or of PublishBatch. A {@link PublishSession} treats a single record as a batch of one. Pure.
- *
- * @param response makes the response from the request's correlation id and the results of its records
  */
-record PublishForm<Q, R>(
-        Function<Q, PublishBatchRequest> batch, BiFunction<Long, List<PublishResponse.Builder>, R> response) {
+record PublishForm<Q, R>(Function<Q, PublishBatchRequest> batch, Function<PublishResults, R> response) {
     static final PublishForm<PublishRequest, PublishResponse> SINGLE = new PublishForm<>(
             PublishForm::batchOfOne,
-            (id, results) -> results.getFirst().setCorrelationId(id).build());
+            ready -> ready.results()
+                    .getFirst()
+                    .setCorrelationId(ready.correlationId())
+                    .build());
     static final PublishForm<PublishBatchRequest, PublishBatchResponse> BATCH =
             new PublishForm<>(request -> request, PublishForm::batchResponse);
 
@@ -38,12 +37,13 @@ record PublishForm<Q, R>(
                 .build();
     }
 
-    private static PublishBatchResponse batchResponse(long correlationId, List<PublishResponse.Builder> results) {
-        PublishBatchResponse.Builder response =
-                PublishBatchResponse.newBuilder().setCorrelationId(correlationId);
+    private static PublishBatchResponse batchResponse(PublishResults ready) {
+        PublishBatchResponse.Builder response = PublishBatchResponse.newBuilder()
+                .setCorrelationId(ready.correlationId())
+                .setPendingCount(ready.pendingCount());
         int failedCount = 0;
-        for (PublishResponse.Builder result : results) {
-            response.addResults(result.setCorrelationId(response.getResultsCount()));
+        for (PublishResponse.Builder result : ready.results()) {
+            response.addResults(result);
             failedCount += result.hasFailure() ? 1 : 0;
         }
         return response.setFailedCount(failedCount).build();

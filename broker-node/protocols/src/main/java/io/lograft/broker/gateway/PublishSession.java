@@ -11,15 +11,16 @@ import io.lograft.proto.v1.PublishResponse;
 import io.lograft.wire.ErrorCodes;
 import io.lograft.wire.GrpcErrors;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * One Publish or PublishBatch stream. Requests come on a network thread and are queued; a thread of the stream's own, which may wait,
- * hands them to the writer; answers come on any thread and are sent in the order of the requests. No more is read while
+ * hands them to the writer; answers come on any thread and are sent as {@link PendingPublishes} says. No more is read while
  * too many bytes wait to be written or too many records wait for their answer, which includes answers that the client
  * does not read.
  */
@@ -27,27 +28,12 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
     /** About what the objects of a record and of its result take. A batch of empty records is small only on the wire. */
     static final int RECORD_OVERHEAD_BYTES = 200;
 
+    private static final long TICK_NS = 250_000_000;
+
     /** How much of a stream may be under way; a request that is read at a bound may pass it. */
     record Limits(int recordsMax, long sizeBytesMax) {}
 
-    /** A request that was read; its records are released once they are written, its results once they are sent. */
-    private static final class Entry {
-        private final long correlationId;
-        private PublishBatchRequest request;
-        private long sizeBytes;
-        private PublishResponse.Builder[] results = new PublishResponse.Builder[0];
-        private int missingCount;
-        private StatusRuntimeException end;
-
-        Entry(long correlationId) {
-            this.correlationId = correlationId;
-        }
-
-        /** An empty batch counts too, as its response may be left unread. */
-        int weight() {
-            return Math.max(1, results.length);
-        }
-    }
+    private record Entry(PublishBatchRequest request, PendingPublishes.PendingRequest pending) {}
 
     private final PublishForm<Q, R> form;
     private final Function<String, RecordWriter> writers;
@@ -58,16 +44,17 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
     private RecordWriter writer;
 
     @GuardedBy("this")
-    private final ArrayDeque<Entry> unanswered = new ArrayDeque<>();
+    private final PendingPublishes unanswered = new PendingPublishes();
 
     @GuardedBy("this")
     private final ArrayDeque<Entry> unwritten = new ArrayDeque<>();
 
+    /** Ends the stream after the responses to earlier requests. */
     @GuardedBy("this")
-    private long sizeBytes;
+    private StatusRuntimeException ending;
 
     @GuardedBy("this")
-    private int unansweredRecords;
+    private long tickedNs = System.nanoTime();
 
     /**
      * Begins to read.
@@ -97,25 +84,24 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         }
         PublishBatchRequest request = form.batch().apply(message);
         int count = request.getRecordsCount();
-        Entry entry = new Entry(request.getCorrelationId());
+        if (request.getPartialResponses()) {
+            unanswered.allowPartialResponses();
+        }
         PublishOrder.Breach breach = order.next(request);
         if (breach != null) {
-            entry.end = GrpcErrors.exception(breach.code(), breach.message(), breach.details());
+            ending = GrpcErrors.exception(breach.code(), breach.message(), breach.details());
             hasEnded = true;
-        } else if (!memory.tryCover(heldBytes() + request.getSerializedSize() + count * (long) RECORD_OVERHEAD_BYTES)) {
+        } else if (!memory.tryCover(
+                unanswered.heldBytes() + request.getSerializedSize() + count * (long) RECORD_OVERHEAD_BYTES)) {
             // Refusing only this request would let the next one overtake it.
-            entry.end = memory.refusal();
+            ending = memory.refusal();
             hasEnded = true;
-        } else if (count > 0) {
-            entry.request = request;
-            entry.results = new PublishResponse.Builder[count];
-            entry.missingCount = count;
-            entry.sizeBytes = request.getSerializedSize();
-            sizeBytes += entry.sizeBytes;
-            unwritten.add(entry);
+        } else {
+            var pending = unanswered.add(request.getCorrelationId(), count, request.getSerializedSize());
+            if (count > 0) {
+                unwritten.add(new Entry(request, pending));
+            }
         }
-        unanswered.add(entry);
-        unansweredRecords += entry.weight();
         isReadingPaused = true;
         wake();
     }
@@ -145,21 +131,26 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
     }
 
     private void writeAll() throws InterruptedException {
-        for (Entry entry = next(); entry != null; entry = next()) {
-            PublishBatchRequest request = entry.request;
-            entry.request = null;
-            Map<String, Optional<Failure>> byTopic = new HashMap<>();
-            for (int index = 0; index < request.getRecordsCount() && isOpen(); index++) {
-                PublishOneRequest record = request.getRecords(index);
-                Optional<Failure> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
-                if (refusal.isPresent()) {
-                    answered(
-                            entry,
-                            index,
-                            failure(refusal.get().code(), refusal.get().message()));
-                } else {
-                    write(entry, index, record, request.getFirstSequence() + index);
-                }
+        while (awaitRequest()) {
+            writeNext();
+        }
+    }
+
+    /** A method of its own, so that the thread keeps no request while it waits. */
+    private void writeNext() throws InterruptedException {
+        Entry entry;
+        synchronized (this) {
+            entry = unwritten.poll();
+        }
+        Map<String, Optional<Failure>> byTopic = new HashMap<>();
+        for (int index = 0; isOpen() && index < entry.request().getRecordsCount(); index++) {
+            PublishOneRequest record = entry.request().getRecords(index);
+            Consumer<PublishResponse.Builder> answer = answerTo(entry.pending(), index, record.getSerializedSize());
+            Optional<Failure> refusal = byTopic.computeIfAbsent(record.getTopic(), refusals);
+            if (refusal.isPresent()) {
+                answer.accept(failure(refusal.get().code(), refusal.get().message()));
+            } else {
+                write(record, entry.request().getFirstSequence() + index, answer);
             }
         }
     }
@@ -172,21 +163,30 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         return order.producerName();
     }
 
-    /** The next request to be written; null once nothing is left to do. */
-    private synchronized Entry next() throws InterruptedException {
-        while (unwritten.isEmpty()) {
-            if (isClosed || (hasEnded && unanswered.isEmpty())) {
-                return null;
+    /** False once nothing is left to do. It also gives the ticks by which requests become late. */
+    private synchronized boolean awaitRequest() throws InterruptedException {
+        while (!isClosed) {
+            long untilTickNs = tickedNs + TICK_NS - System.nanoTime();
+            if (untilTickNs <= 0) {
+                tickedNs = System.nanoTime();
+                unanswered.tick();
+                wake();
+            } else if (!unwritten.isEmpty()) {
+                return true;
+            } else if (unanswered.needsTicks()) {
+                TimeUnit.NANOSECONDS.timedWait(this, untilTickNs);
+            } else {
+                wait();
             }
-            wait();
         }
-        return unwritten.poll();
+        return false;
     }
 
-    private void write(Entry entry, int index, PublishOneRequest record, long sequence) throws InterruptedException {
+    private void write(PublishOneRequest record, long sequence, Consumer<PublishResponse.Builder> answer)
+            throws InterruptedException {
         String fault = RecordChecks.fault(record);
         if (fault != null) {
-            answered(entry, index, failure(ErrorCode.INVALID_REQUEST, fault));
+            answer.accept(failure(ErrorCode.INVALID_REQUEST, fault));
             return;
         }
         if (writer == null) {
@@ -195,19 +195,16 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         writer.write(PlainRecords.toSdk(record), sequence, new RecordWriter.Answer() {
             @Override
             public void written(RecordGateway.Written written) {
-                answered(
-                        entry,
-                        index,
-                        PublishResponse.newBuilder()
-                                .setPartition(written.partition())
-                                .setOffset(written.offset())
-                                .setTimestampMs(written.timestampMs())
-                                .setDuplicate(written.isDuplicate()));
+                answer.accept(PublishResponse.newBuilder()
+                        .setPartition(written.partition())
+                        .setOffset(written.offset())
+                        .setTimestampMs(written.timestampMs())
+                        .setDuplicate(written.isDuplicate()));
             }
 
             @Override
             public void failed(ErrorCode code, String message) {
-                answered(entry, index, failure(code, message));
+                answer.accept(failure(code, message));
             }
         });
     }
@@ -216,40 +213,30 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
         return PublishResponse.newBuilder().setFailure(ErrorCodes.failure(code, message));
     }
 
-    private synchronized void answered(Entry entry, int index, PublishResponse.Builder result) {
-        entry.results[index] = result;
-        if (--entry.missingCount == 0) {
-            sizeBytes -= entry.sizeBytes;
-            wake();
-        }
-    }
-
-    @GuardedBy("this")
-    private long heldBytes() {
-        return sizeBytes + unansweredRecords * (long) RECORD_OVERHEAD_BYTES;
+    private Consumer<PublishResponse.Builder> answerTo(
+            PendingPublishes.PendingRequest request, int index, int sizeBytes) {
+        return result -> {
+            synchronized (this) {
+                if (!isClosed && unanswered.answer(request, result.setCorrelationId(index), sizeBytes)) {
+                    wake();
+                }
+            }
+        };
     }
 
     /** Sends the answers that are next, as far as the client takes them, and reads on if there is room. */
     @Override
     synchronized void wake() {
-        while (!isClosed && !unanswered.isEmpty() && observer.isReady()) {
-            Entry head = unanswered.peek();
-            if (head.end != null) {
-                end(head.end);
-                return;
-            }
-            if (head.missingCount > 0) {
-                break;
-            }
-            unanswered.poll();
-            unansweredRecords -= head.weight();
-            observer.onNext(form.response().apply(head.correlationId, Arrays.asList(head.results)));
+        while (!isClosed && unanswered.hasResponse() && observer.isReady()) {
+            observer.onNext(form.response().apply(unanswered.takeResponse()));
         }
         if (isClosed) {
             return;
         }
-        memory.tryCover(heldBytes());
-        if (hasEnded && unanswered.isEmpty()) {
+        memory.tryCover(unanswered.heldBytes());
+        if (ending != null && unanswered.isDrained()) {
+            end(ending);
+        } else if (hasEnded && unanswered.isEmpty()) {
             complete();
         } else if (isReadingPaused && mayRead()) {
             isReadingPaused = false;
@@ -260,9 +247,6 @@ final class PublishSession<Q, R> extends GatewaySession<Q, R> {
 
     @GuardedBy("this")
     private boolean mayRead() {
-        return !hasEnded
-                && unansweredRecords < limits.recordsMax()
-                && sizeBytes < limits.sizeBytesMax()
-                && (sizeBytes == 0 || !memory.isScarce());
+        return !hasEnded && unanswered.hasRoom(limits) && (!unanswered.isWriting() || !memory.isScarce());
     }
 }

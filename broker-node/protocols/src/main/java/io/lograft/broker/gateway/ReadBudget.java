@@ -32,6 +32,7 @@ public final class ReadBudget {
         private final Pool.Lease lease;
         private volatile String refusal;
         private volatile boolean isOutOfCredit;
+        private volatile long creditBytesMax;
         // These three belong to the consumer's thread.
         private long refusalsSeen = refusalCount.get();
         private boolean isKeeping;
@@ -44,6 +45,16 @@ public final class ReadBudget {
 
         void reportCredit(long bytes) {
             isOutOfCredit = bytes <= 0;
+            if (bytes > creditBytesMax) {
+                creditBytesMax = bytes;
+            }
+        }
+
+        /** Follows a client that widens its window, but only while half of its user's share is free. */
+        @Override
+        public long prefetchBytes(long configured) {
+            long wanted = Math.min(creditBytesMax, prefetchBytesMax());
+            return wanted > configured && lease.hasRoom(bytesMax() / 2) ? wanted : configured;
         }
 
         @Override

@@ -27,6 +27,9 @@ interface RecordReader extends AutoCloseable {
 
         /** Others may have these already. */
         void lost(Set<TopicPartition> partitions);
+
+        /** Some cannot be read, for a reason that may pass. */
+        void stalled(String warning);
     }
 
     /** Begins to read, or to take part in the group. */

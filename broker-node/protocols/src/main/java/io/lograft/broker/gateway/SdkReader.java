@@ -90,6 +90,9 @@ final class SdkReader implements RecordReader {
 
     @Override
     public void begin(Partitions partitions) {
+        if (start.getWarnings()) {
+            consumer.onWarning(partitions::stalled);
+        }
         if (start.getGroup().isEmpty()) {
             listener = partitions;
             partitions.assigned(resolved(assign()));

@@ -223,6 +223,14 @@ final class SubscribeRun implements RecordReader.Partitions {
         }
     }
 
+    /** A warning is repeated while its cause lasts, so none is kept for a client that does not read. */
+    @Override
+    public void stalled(String warning) {
+        if (session.isReady()) {
+            session.send(SubscribeResponse.newBuilder().setWarning(warning).build());
+        }
+    }
+
     private void sendLost(Set<TopicPartition> partitions) {
         SubscribeResponse.Builder told = SubscribeResponse.newBuilder();
         partitions.forEach(partition -> told.addLost(PlainRecords.partition(partition)));

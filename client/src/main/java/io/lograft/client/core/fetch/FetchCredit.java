@@ -1,21 +1,24 @@
 package io.lograft.client.core.fetch;
 
+import java.util.function.LongSupplier;
+
 /**
  * Bounds the prefetch from one broker: bytes granted to it and not yet received, and bytes received that wait for the
  * application, together stay within a budget, over all the streams that follow each other. Owned by: client loop.
  */
 public final class FetchCredit {
-    private final long budgetBytes;
+    private final LongSupplier budget;
     private long outstandingBytes;
     private long bufferedBytes;
 
-    public FetchCredit(long budgetBytes) {
-        this.budgetBytes = budgetBytes;
+    /** A change of the budget takes effect with the next grant. */
+    public FetchCredit(LongSupplier budget) {
+        this.budget = budget;
     }
 
     /** A new stream: the credit of the one before is void. The first grant, at least one byte. */
     public long open() {
-        outstandingBytes = Math.max(1, budgetBytes - bufferedBytes);
+        outstandingBytes = Math.max(1, budget.getAsLong() - bufferedBytes);
         return outstandingBytes;
     }
 
@@ -31,6 +34,7 @@ public final class FetchCredit {
      */
     public long consumed(long bytes) {
         bufferedBytes -= bytes;
+        long budgetBytes = budget.getAsLong();
         long free = budgetBytes - bufferedBytes - outstandingBytes;
         if (free < budgetBytes / 4) {
             return 0;

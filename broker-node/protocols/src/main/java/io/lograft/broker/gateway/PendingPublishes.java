@@ -1,0 +1,154 @@
+package io.lograft.broker.gateway;
+
+import io.lograft.proto.v1.PublishResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+
+/**
+ * The requests of one publishing stream that are not fully answered, and which response is next. Responses are whole and
+ * in order, unless the client takes partial ones. A request is then late from its second tick on: it is answered as far
+ * as it can be, and leaves the stream's window to the requests behind it. Pure; guarded by its session.
+ */
+final class PendingPublishes {
+    /** Late requests may take this many windows besides. */
+    private static final int LATE_WINDOWS = 4;
+
+    private final SequencedSet<PendingRequest> requests = new LinkedHashSet<>();
+    private final SequencedSet<PendingRequest> due = new LinkedHashSet<>();
+    private final Backlog timely = new Backlog();
+    private final Backlog late = new Backlog();
+    private boolean isPartial;
+
+    /** The content of one response. Each result has its record's index as correlation id. */
+    record PublishResults(long correlationId, List<PublishResponse.Builder> results, int pendingCount) {}
+
+    /** Bytes count until they are written, and records until their results are sent. */
+    private static final class Backlog {
+        private int records;
+        private long sizeBytes;
+
+        void add(int moreRecords, long moreBytes) {
+            records += moreRecords;
+            sizeBytes += moreBytes;
+        }
+
+        boolean isBelow(PublishSession.Limits limits, int windows) {
+            return records < windows * limits.recordsMax() && sizeBytes < windows * limits.sizeBytesMax();
+        }
+    }
+
+    static final class PendingRequest {
+        private final long correlationId;
+        private final Backlog own = new Backlog();
+        private List<PublishResponse.Builder> unsent = new ArrayList<>();
+        private int missingCount;
+        private boolean hasSeenTick;
+        private boolean isLate;
+
+        private PendingRequest(long correlationId, int count) {
+            this.correlationId = correlationId;
+            this.missingCount = count;
+        }
+    }
+
+    void allowPartialResponses() {
+        isPartial = true;
+    }
+
+    PendingRequest add(long correlationId, int count, long sizeBytes) {
+        PendingRequest request = new PendingRequest(correlationId, count);
+        requests.add(request);
+        // An empty batch counts too, as its response may be left unread.
+        count(request, Math.max(1, count), count == 0 ? 0 : sizeBytes);
+        if (count == 0) {
+            due.add(request);
+        }
+        return request;
+    }
+
+    /** Returns true if that was the request's last result. */
+    boolean answer(PendingRequest request, PublishResponse.Builder result, int recordBytes) {
+        request.unsent.add(result);
+        boolean isLast = --request.missingCount == 0;
+        count(request, 0, isLast ? -request.own.sizeBytes : -recordBytes);
+        if (isLast) {
+            due.add(request);
+        }
+        return isLast;
+    }
+
+    boolean needsTicks() {
+        return isPartial && !requests.isEmpty();
+    }
+
+    void tick() {
+        if (!isPartial) {
+            return;
+        }
+        for (PendingRequest request : requests) {
+            if (request.hasSeenTick && !request.isLate && request.missingCount > 0) {
+                request.isLate = true;
+                timely.add(-request.own.records, -request.own.sizeBytes);
+                late.add(request.own.records, request.own.sizeBytes);
+                due.add(request);
+            } else if (request.isLate && !request.unsent.isEmpty()) {
+                due.add(request);
+            }
+            request.hasSeenTick = true;
+        }
+    }
+
+    boolean hasResponse() {
+        return !due.isEmpty() && (isPartial || due.contains(requests.getFirst()));
+    }
+
+    PublishResults takeResponse() {
+        PendingRequest request = isPartial ? due.getFirst() : requests.getFirst();
+        due.remove(request);
+        if (request.missingCount == 0) {
+            requests.remove(request);
+        }
+        count(request, request.missingCount - request.own.records, 0);
+        List<PublishResponse.Builder> results = request.unsent;
+        request.unsent = new ArrayList<>();
+        results.sort(Comparator.comparingLong(PublishResponse.Builder::getCorrelationId));
+        return new PublishResults(request.correlationId, results, request.missingCount);
+    }
+
+    private void count(PendingRequest request, int records, long sizeBytes) {
+        request.own.add(records, sizeBytes);
+        (request.isLate ? late : timely).add(records, sizeBytes);
+    }
+
+    boolean isEmpty() {
+        return requests.isEmpty();
+    }
+
+    /** True if the client has all results but those of late records. */
+    boolean isDrained() {
+        return timely.records == 0 && due.isEmpty();
+    }
+
+    boolean isWriting() {
+        return timely.sizeBytes > 0;
+    }
+
+    boolean hasRoom(PublishSession.Limits limits) {
+        return timely.isBelow(limits, 1) && late.isBelow(limits, LATE_WINDOWS);
+    }
+
+    long heldBytes() {
+        return timely.sizeBytes
+                + late.sizeBytes
+                + (timely.records + late.records) * (long) PublishSession.RECORD_OVERHEAD_BYTES;
+    }
+
+    /** For a stream that is closed. */
+    void clear() {
+        requests.clear();
+        due.clear();
+    }
+}
